@@ -54,7 +54,7 @@ class FindingList {
 
   /// Moves all findings into `verdict`: failures first, and causes before their consequences.
   void into(Verdict& verdict) && {
-    std::sort(kinds_.begin(), kinds_.end(), [](const Kind& a, const Kind& b) { return a.place() < b.place(); });
+    std::sort(kinds_.begin(), kinds_.end(), [](const Kind& a, const Kind& b) { return a.sort_key() < b.sort_key(); });
     for (Kind& kind : kinds_) {
       verdict.counts.push_back(kind.total);
       std::move(kind.findings.begin(), kind.findings.end(), std::back_inserter(verdict.findings));
@@ -67,7 +67,7 @@ class FindingList {
     std::size_t rank = 0;
     std::vector<Finding> findings{};
 
-    std::pair<bool, std::size_t> place() const { return {!total.failure, rank}; }
+    std::pair<bool, std::size_t> sort_key() const { return {!total.failure, rank}; }
   };
 
   template <class Make>

@@ -51,15 +51,15 @@ void count_times_from(Time begin, LogHistory& history) {
 
 std::vector<EventRef> events_in_order(const LogHistory& history) {
   std::vector<EventRef> events(history.event_count);
-  const auto place = [&](std::uint32_t index, EventRef event) {
+  const auto position = [&](std::uint32_t index, EventRef event) {
     ENSURE(index < events.size());
     ENSURE(events[index].operation == no_event);
     events[index] = event;
   };
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
-    place(operation.invoke_index, {i, false});
-    if (operation.completion_index != no_event) place(operation.completion_index, {i, true});
+    position(operation.invoke_index, {i, false});
+    if (operation.completion_index != no_event) position(operation.completion_index, {i, true});
   }
   for (const EventRef& event : events) ENSURE(event.operation != no_event);
   return events;

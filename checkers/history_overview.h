@@ -1,4 +1,4 @@
-// HistorySurvey: the facts that one pass over all operations collects, before any record is looked
+// HistoryOverview: the facts that one pass over all operations collects, before any record is looked
 // up.
 //
 // The operations of a large history do not fit in any cache, and the kind of the next operation
@@ -44,7 +44,7 @@ struct Extent {
   static constexpr std::uint64_t dense_slack = 64;
 };
 
-struct HistorySurvey {
+struct HistoryOverview {
   /// The totals for operations of one kind and outcome.
   struct Tally {
     std::uint64_t operations = 0;
@@ -75,7 +75,7 @@ struct HistorySurvey {
   }
 };
 
-HistorySurvey survey(const LogHistory& history);
+HistoryOverview overview_of(const LogHistory& history);
 
 /// Calls visit(index, operation) for all operations in order. It prefetches later operations,
 /// because memory access dominates the time of a pass.

@@ -24,7 +24,7 @@ Loss& Loss::operator+=(const Loss& other) {
   return *this;
 }
 
-Harm& Harm::operator+=(const Harm& other) {
+Impact& Impact::operator+=(const Impact& other) {
   acks_all += other.acks_all;
   acks_1 += other.acks_1;
   acks_0 += other.acks_0;
@@ -32,21 +32,21 @@ Harm& Harm::operator+=(const Harm& other) {
   return *this;
 }
 
-std::string harm_text(const Harm& harm) {
-  Loss acknowledged = harm.acks_all;
-  acknowledged += harm.acks_1;
+std::string impact_text(const Impact& impact) {
+  Loss acknowledged = impact.acks_all;
+  acknowledged += impact.acks_1;
   std::string text = acknowledged.gone > 0 ? loss_text(acknowledged, "acknowledged records") : "";
-  if (harm.acks_1.gone > 0) text += harm.acks_all.gone == 0 ? " (acks=1)" : fmt::format(" ({} with acks=1)", harm.acks_1.gone);
-  if (harm.acks_0.gone > 0) text += (text.empty() ? "" : ", and ") + loss_text(harm.acks_0, "records sent with acks=0");
-  if (const Loss& skipped = harm.by_groups; skipped.gone > 0) {
+  if (impact.acks_1.gone > 0) text += impact.acks_all.gone == 0 ? " (acks=1)" : fmt::format(" ({} with acks=1)", impact.acks_1.gone);
+  if (impact.acks_0.gone > 0) text += (text.empty() ? "" : ", and ") + loss_text(impact.acks_0, "records sent with acks=0");
+  if (const Loss& skipped = impact.by_groups; skipped.gone > 0) {
     text +=
         fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ", skipped.gone, skipped.records);
   }
   return text;
 }
 
-std::string verdict_text(std::string_view verdict, const Harm& harm) {
-  return std::string(verdict) + (verdict == "valid" && harm.any() ? ", with loss" : "");
+std::string verdict_text(std::string_view verdict, const Impact& impact) {
+  return std::string(verdict) + (verdict == "valid" && impact.any() ? ", with loss" : "");
 }
 
 bool is_loss(std::string_view rule) {

@@ -2,7 +2,7 @@
 //
 // A finding says which rule is broken. The impact says how much was lost, whether or not a
 // guarantee covered it, and every report begins with it. checkers/log/loss.cc counts it. Reports
-// pass this value on, and format it with harm_text().
+// pass this value on, and format it with impact_text().
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct Loss {
   bool operator==(const Loss&) const = default;
 };
 
-struct Harm {
+struct Impact {
   Loss acks_all{};  // The records that were acknowledged with a durability guarantee.
   Loss acks_1{};  // The records that only the leader acknowledged.
   Loss acks_0{};  // The records that were sent without a request for an acknowledgement.
@@ -30,16 +30,16 @@ struct Harm {
   std::uint64_t gone() const { return acks_all.gone + acks_1.gone + acks_0.gone + by_groups.gone; }
   bool any() const { return gone() > 0; }
 
-  Harm& operator+=(const Harm& other);
-  bool operator==(const Harm&) const = default;
+  Impact& operator+=(const Impact& other);
+  bool operator==(const Impact&) const = default;
 };
 
 /// Returns a text such as "575 of 906 acknowledged records are gone", or an empty text if nothing
 /// is gone.
-std::string harm_text(const Harm& harm);
+std::string impact_text(const Impact& impact);
 
 /// Formats a verdict for people. It never says only "valid" if records were lost.
-std::string verdict_text(std::string_view verdict, const Harm& harm);
+std::string verdict_text(std::string_view verdict, const Impact& impact);
 
 /// Whether a finding of this rule says that a record is gone.
 bool is_loss(std::string_view rule);

@@ -23,14 +23,14 @@ std::map<OutputName, std::size_t> last_of_each_key(std::span<const OutputRecord>
   return last;
 }
 
-OutputDifference compare_last_values(std::span<const OutputRecord> owed, std::span<const OutputRecord> written) {
+OutputDifference compare_last_values(std::span<const OutputRecord> required, std::span<const OutputRecord> written) {
   OutputDifference difference;
   const std::map<OutputName, std::size_t> last_written = last_of_each_key(written);
-  for (const auto& [key, place] : last_of_each_key(owed)) {
+  for (const auto& [key, position] : last_of_each_key(required)) {
     const auto last = last_written.find(key);
     if (last == last_written.end()) {
-      difference.lost.push_back(place);
-    } else if (written[last->second].id != owed[place].id) {
+      difference.lost.push_back(position);
+    } else if (written[last->second].id != required[position].id) {
       difference.wrong_last.push_back(last->second);
     }
   }
@@ -40,11 +40,11 @@ OutputDifference compare_last_values(std::span<const OutputRecord> owed, std::sp
 }
 
 // A record that is expected several times has no single position, so its order is not checked.
-std::vector<std::size_t> out_of_order(std::span<const OutputRecord> owed, std::span<const OutputRecord> written) {
-  const std::map<OutputName, std::size_t> copies = copies_in(owed);
-  std::map<OutputName, std::size_t> unseen;  // The values are indices into `owed`.
-  for (std::size_t i = 0; i < owed.size(); ++i) {
-    if (const OutputName id(owed[i].topic, owed[i].id); copies.at(id) == 1) unseen[id] = i;
+std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required, std::span<const OutputRecord> written) {
+  const std::map<OutputName, std::size_t> copies = copies_in(required);
+  std::map<OutputName, std::size_t> unseen;  // The values are indices into `required`.
+  for (std::size_t i = 0; i < required.size(); ++i) {
+    if (const OutputName id(required[i].topic, required[i].id); copies.at(id) == 1) unseen[id] = i;
   }
   std::map<OutputName, std::size_t> latest;  // The highest expected index seen for each key.
   std::vector<std::size_t> reordered;
@@ -66,12 +66,12 @@ bool OutputDifference::breaks(Guarantee guarantee) const {
 }
 
 OutputDifference compare_output(const OutputPromise& promise, std::span<const OutputRecord> written) {
-  if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise.owed, written);
+  if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise.required, written);
 
   OutputDifference difference;
   std::map<OutputName, std::size_t> there = copies_in(written);
-  for (std::size_t i = 0; i < promise.owed.size(); ++i) {
-    std::size_t& left = there[{promise.owed[i].topic, promise.owed[i].id}];
+  for (std::size_t i = 0; i < promise.required.size(); ++i) {
+    std::size_t& left = there[{promise.required[i].topic, promise.required[i].id}];
     if (left == 0) difference.lost.push_back(i);
     if (left > 0) --left;
   }
@@ -88,7 +88,7 @@ OutputDifference compare_output(const OutputPromise& promise, std::span<const Ou
     }
   }
 
-  if (promise.ordered) difference.reordered = out_of_order(promise.owed, written);
+  if (promise.ordered) difference.reordered = out_of_order(promise.required, written);
   return difference;
 }
 

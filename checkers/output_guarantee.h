@@ -32,14 +32,14 @@ struct OutputRecord {
 struct OutputPromise {
   Guarantee guarantee = Guarantee::at_least_once;
   bool ordered = false;  // Whether the first copies of each key's records must come in the expected order.
-  std::span<const OutputRecord> owed{};
-  /// Copies beyond those in this list are duplicates. The list is usually the same as `owed`.
+  std::span<const OutputRecord> required{};
+  /// Copies beyond those in this list are duplicates. The list is usually the same as `required`.
   std::span<const OutputRecord> permitted{};
 };
 
 /// Each member holds indices into a list, in ascending order.
 struct OutputDifference {
-  std::vector<std::size_t> lost;  // The lost records, as indices into `owed`. With last_value, this lists the last record of each key that was never written.
+  std::vector<std::size_t> lost;  // The lost records, as indices into `required`. With last_value, this lists the last record of each key that was never written.
   std::vector<std::size_t> duplicated;  // The duplicates, as indices into `written`. They are also listed under at_least_once, where they break no promise.
   std::vector<std::size_t> unexpected;  // The records of which no copy is permitted, as indices into `written`. They are also listed under at_least_once.
   std::vector<std::size_t> wrong_last;  // The wrong last records of keys, as indices into `written`.

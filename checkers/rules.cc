@@ -285,7 +285,7 @@ constexpr std::array built_in_rules{
          "Biswas and Enea 2019"},
     Rule{"no-commit-order", safety, "transactions", "some execution at the promised level explains all reads",
          "Biswas and Enea 2019"},
-    Rule{anomaly::surprise, internal, "harness", "brokers and clients report only errors that a fault explains",
+    Rule{anomaly::unexpected_error, internal, "harness", "brokers and clients report only errors that a fault explains",
          "docs/testing/scenarios.md"},
     Rule{anomaly::no_progress, liveness, "harness", "a healed system finishes what was asked of it within the promised time",
          "docs/testing/scenarios.md"},

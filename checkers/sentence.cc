@@ -43,11 +43,11 @@ Sentence& Sentence::operator+=(const Sentence& more) {
 Sentence assemble(std::string_view pattern, std::span<const Sentence> arguments) {
   Sentence sentence;
   for (const Sentence& argument : arguments) {
-    const std::size_t place = pattern.find("{}");
-    ENSURE(place != std::string_view::npos);
-    sentence += Sentence(pattern.substr(0, place));
+    const std::size_t index = pattern.find("{}");
+    ENSURE(index != std::string_view::npos);
+    sentence += Sentence(pattern.substr(0, index));
     sentence += argument;
-    pattern.remove_prefix(place + 2);
+    pattern.remove_prefix(index + 2);
   }
   return sentence += Sentence(pattern);
 }

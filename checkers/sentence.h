@@ -118,9 +118,9 @@ template <std::size_t Count>
 class SentencePattern {
  public:
   consteval SentencePattern(const char* text) : text_(text) {  // NOLINT(google-explicit-constructor): written as a plain text
-    std::size_t places = 0;
-    for (std::size_t at = text_.find("{}"); at != std::string_view::npos; at = text_.find("{}", at + 2)) ++places;
-    if (places != Count) throw "a sentence has one {} for each argument";
+    std::size_t placeholders = 0;
+    for (std::size_t at = text_.find("{}"); at != std::string_view::npos; at = text_.find("{}", at + 2)) ++placeholders;
+    if (placeholders != Count) throw "a sentence has one {} for each argument";
   }
   std::string_view text() const { return text_; }
 

@@ -86,7 +86,7 @@ struct Verdict {
   std::vector<Finding> findings;  // At most a few findings for each anomaly. Failures come first, and causes come before their consequences.
   std::vector<AnomalyCount> counts;  // The count of every anomaly that occurred, in the same order as `findings`.
   Vacuity vacuity;
-  Harm harm;  // The impact, which is set for the history of a log, a queue or a set.
+  Impact impact;  // The impact, which is set for the history of a log, a queue or a set.
 
   /// Returns how often the anomaly `name` occurred.
   std::uint64_t count(std::string_view name) const;

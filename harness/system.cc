@@ -39,8 +39,8 @@ void System::add_usual_faults(Scenario& scenario) const {
   }
 }
 
-std::vector<std::string> System::settings_in_words(const Scenario& drawn) const {
-  Spec stated = drawn.spec;
+std::vector<std::string> System::settings_in_words(const Scenario& sampled) const {
+  Spec stated = sampled.spec;
   Spec standard = default_spec();
   Fields fields;
   Fields defaults;
@@ -51,9 +51,9 @@ std::vector<std::string> System::settings_in_words(const Scenario& drawn) const 
   return words;
 }
 
-RunResult System::run(const DrawnScenario& drawn, const RunOptions& options) const {
-  sim::World world(world_options_of(drawn, options));
-  Run run(world, drawn, options);
+RunResult System::run(const SampledScenario& sampled, const RunOptions& options) const {
+  sim::World world(world_options_of(sampled, options));
+  Run run(world, sampled, options);
   const std::unique_ptr<Deployment> deployment = deploy(run);
   if (run.begin(*deployment)) {
     run.work();

@@ -27,7 +27,7 @@ namespace faultline::harness {
 
 class Explainer;
 class Run;
-struct DrawnScenario;
+struct SampledScenario;
 struct RunOptions;
 struct RunResult;
 
@@ -150,7 +150,7 @@ class System {
   /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
   /// Turns the ranges in the system's tables into the values for one seed.
-  virtual void draw(DrawnScenario& /*drawn*/) const {}
+  virtual void sample(SampledScenario& /*drawn*/) const {}
 
   /// Whether any node of the scenario has this probe of the catalog in its code.
   virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const { return true; }
@@ -206,7 +206,7 @@ class System {
   virtual reports::Decoder decoder() const { return reports::decode_as_bytes; }
   /// Describes the settings of a sampled scenario: "brokers=3". By default, lists the plain values
   /// in the system's own tables that differ from their defaults.
-  virtual std::vector<std::string> settings_in_words(const Scenario& drawn) const;
+  virtual std::vector<std::string> settings_in_words(const Scenario& sampled) const;
   /// Returns what a reader must know before trusting the metrics of a run: whose behaviour the run
   /// shows, and which timeouts are shorter than in production. Every report has these rows.
   virtual std::vector<reports::Row> conditions(const Scenario& /*scenario*/) const { return {}; }
@@ -218,7 +218,7 @@ class System {
   virtual const Explainer* explainer() const { return nullptr; }
 
   /// Executes one run. Only an adapter for code that builds its own world overrides this function.
-  virtual RunResult run(const DrawnScenario& drawn, const RunOptions& options) const;
+  virtual RunResult run(const SampledScenario& sampled, const RunOptions& options) const;
 
  private:
   const Catalog catalog_;

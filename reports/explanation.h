@@ -51,7 +51,7 @@ struct PartExperiment {
 struct Outlook {
   Duration at{};
   Odds as_planned;  // The odds of failure if the remaining faults are injected.
-  Odds calm;  // The odds of failure if no further fault begins.
+  Odds fault_free;  // The odds of failure if no further fault begins.
 };
 
 /// The interval in which the failure rate of fault-free branches rises most.

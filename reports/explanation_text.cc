@@ -34,7 +34,7 @@ std::string curve_text(const Explanation& explanation) {
   if (curve.empty()) return {};
   std::string text = "When it was decided (branches that fail, with fresh random streams from an instant on):\n";
   text += fmt::format("  {:>9}  {:<24}  {}\n", "from", "with the faults to come", "with no further fault");
-  const auto bars = [&](std::size_t i) { return odds_bar(curve[i].as_planned) + "  " + odds_bar(curve[i].calm); };
+  const auto bars = [&](std::size_t i) { return odds_bar(curve[i].as_planned) + "  " + odds_bar(curve[i].fault_free); };
   for (std::size_t i = 0; i < curve.size(); ++i) {
     if (i > 0 && i + 1 < curve.size() && bars(i - 1) == bars(i) && bars(i) == bars(i + 1)) continue;
     const bool decides = explanation.decided && explanation.decided->until == curve[i].at;

@@ -64,7 +64,7 @@ std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHist
   if (finding.record) return *finding.record;
   const auto partition = history.find_partition(finding.subject.name);
   for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* place = std::get_if<checkers::part::Offset>(&part)) return place->offset;
+    if (const auto* position = std::get_if<checkers::part::Offset>(&part)) return position->offset;
     const auto* named = std::get_if<checkers::part::Value>(&part);
     if (named == nullptr) continue;
     for (const checkers::LogRecord& record : history.records) {

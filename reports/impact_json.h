@@ -1,4 +1,4 @@
-// Converts `Harm` to and from JSON, for both of nlohmann's JSON types. The format is in
+// Converts `Impact` to and from JSON, for both of nlohmann's JSON types. The format is in
 // docs/testing/reports.md.
 //
 // The library finds these functions in the namespace of the type.
@@ -21,17 +21,17 @@ void from_json(const Json& json, Loss& loss) {
 }
 
 template <class Json>
-void to_json(Json& json, const Harm& harm) {
-  json = Json{{"acks_all", harm.acks_all}, {"acks_1", harm.acks_1}, {"acks_0", harm.acks_0}};
-  if (harm.by_groups.records > 0) json["by_groups"] = harm.by_groups;
+void to_json(Json& json, const Impact& impact) {
+  json = Json{{"acks_all", impact.acks_all}, {"acks_1", impact.acks_1}, {"acks_0", impact.acks_0}};
+  if (impact.by_groups.records > 0) json["by_groups"] = impact.by_groups;
 }
 
 template <class Json>
-void from_json(const Json& json, Harm& harm) {
-  json.at("acks_all").get_to(harm.acks_all);
-  json.at("acks_1").get_to(harm.acks_1);
-  json.at("acks_0").get_to(harm.acks_0);
-  if (json.contains("by_groups")) json.at("by_groups").get_to(harm.by_groups);
+void from_json(const Json& json, Impact& impact) {
+  json.at("acks_all").get_to(impact.acks_all);
+  json.at("acks_1").get_to(impact.acks_1);
+  json.at("acks_0").get_to(impact.acks_0);
+  if (json.contains("by_groups")) json.at("by_groups").get_to(impact.by_groups);
 }
 
 }  // namespace faultline::checkers

@@ -53,7 +53,7 @@ class Lanes {
   template <class Ids>
   static void number(Ids& ids) {
     int next = 0;
-    for (auto& [id, place] : ids) place = next++;
+    for (auto& [id, position] : ids) position = next++;
   }
 
   double across(int column) const { return column_width * column; }
@@ -77,14 +77,14 @@ class Lanes {
     std::string shown;
     for (const char c : label) shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
     const char* unordered_note = operation.stuck ? "\\nno position" : "";
-    const std::string place = operation.placed ? fmt::format("\\n{}", operation.place + 1) : unordered_note;
+    const std::string location = operation.placed ? fmt::format("\\n{}", operation.position + 1) : unordered_note;
     std::string_view style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
     if (operation.placed) style = "style=filled fillcolor=\"#d8e2f7\" color=\"#27408b\"";
     if (operation.indefinite) style = "style=\"filled,dashed\" fillcolor=\"#f4f4f4\" color=gray50";
     if (operation.stuck) style = "style=filled fillcolor=\"#f7c6c5\" color=\"#b3261e\" penwidth=2";
     text_ += fmt::format(
         "  \"op{}\" [label=\"{}{}\" tooltip=\"op {}\" pos=\"{:.2f},{:.2f}!\" fixedsize=true width={:.2f} height={} {}];\n",
-        operation.index, shown, place, operation.source, (begin + end) / 2, down(lanes_.at(operation.process)), width, box_height,
+        operation.index, shown, location, operation.source, (begin + end) / 2, down(lanes_.at(operation.process)), width, box_height,
         style);
   }
 

@@ -12,7 +12,7 @@ Json operation_json(const linearizability::WitnessOperation& operation) {
   Json json{{"op", operation.source}, {"process", operation.process}, {"invoked", operation.invoke_index}};
   json["completed"] = operation.indefinite ? Json() : Json(operation.completion_index);
   json["text"] = operation.text;
-  json["place"] = operation.placed ? Json(operation.place) : Json();
+  json["place"] = operation.placed ? Json(operation.position) : Json();
   json["stuck"] = operation.stuck;
   return json;
 }

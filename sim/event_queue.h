@@ -16,7 +16,7 @@ namespace faultline::sim {
 enum class EventKind : std::uint8_t {
   deliver,  // The target is connection * 2 + the sending side.
   connect_arrives,  // The target connection's request reaches the listener's machine.
-  connect_answers,  // The target connection's response reaches the client.
+  connect_responds,  // The target connection's response reaches the client.
   timers,  // The target node's timers are due.
   turn,  // The target node, which is slow, gets the processor.
   disk,  // The target node's first disk operation is done.

@@ -25,7 +25,7 @@ struct Delay {
   Duration mean_extra{};
   Duration max = Duration::max();
 
-  Duration draw(RandomStream& random) const {
+  Duration sample(RandomStream& random) const {
     if (mean_extra == Duration{}) return min;
     const Duration extra = random.exponential(mean_extra);
     return extra > max - min ? max : min + extra;

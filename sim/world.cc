@@ -59,7 +59,7 @@ void World::State::dispatch(const Event& event) {
   switch (event.kind) {
     case EventKind::deliver: return internet.on_deliver(event.target, event.generation);
     case EventKind::connect_arrives: return internet.on_connect_arrives(event.target, event.generation);
-    case EventKind::connect_answers: return internet.on_connect_answers(event.target, event.generation);
+    case EventKind::connect_responds: return internet.on_connect_responds(event.target, event.generation);
     case EventKind::datagram_arrives: return internet.on_datagram_arrives(NodeId(event.target));
     case EventKind::timers: return nodes[event.target]->on_timers(event.generation);
     case EventKind::turn: return nodes[event.target]->on_turn();

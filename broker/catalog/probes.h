@@ -31,7 +31,7 @@ inline constexpr Probe log_truncated{"log_truncated", "a follower begins to cut 
 inline constexpr Probe log_starts_over{"log_starts_over", "a follower begins to replace its whole log"};
 inline constexpr Probe producers_read_back{"producers_read_back",
                                            "a truncation has to read the state of producers from the segments"};
-inline constexpr Probe damaged_log_mended{
+inline constexpr Probe damaged_log_repaired{
     "damaged_log_mended", "a segment was written anew with batches of another replica, and its log is not yet open"};
 inline constexpr Probe damaged_log_cut{"damaged_log_cut", "a damaged log is about to be cut at its first bad batch"};
 inline constexpr Probe log_start_raised{"log_start_raised",
@@ -129,7 +129,7 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &log_truncated,
                                       &log_starts_over,
                                       &producers_read_back,
-                                      &damaged_log_mended,
+                                      &damaged_log_repaired,
                                       &damaged_log_cut,
                                       &log_start_raised,
                                       &write_taken_back,

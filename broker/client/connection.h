@@ -99,7 +99,7 @@ class Connection {
     protocol::ApiKey key;
     protocol::Version version;
     std::int32_t correlation_id;
-    bool is_answered = true;
+    bool has_response = true;
   };
 
   explicit Connection(std::shared_ptr<Core> core);

@@ -80,7 +80,7 @@ void Connection::Core::write_loop() {
       Queued& next = queued.front();
       next.call->was_written = true;
       std::ranges::move(next.frame, std::back_inserter(pieces));
-      if (next.sent.is_answered) {
+      if (next.sent.has_response) {
         in_flight.push_back({next.sent, next.call, next.expires});
       } else {
         unanswered.push_back(next.call);

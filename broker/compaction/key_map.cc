@@ -33,7 +33,7 @@ KeyMap::Digest KeyMap::digest_of(Bytes key) {
   return digest;
 }
 
-KeyMap::Slot& KeyMap::Table::place_of(const Digest& digest) {
+KeyMap::Slot& KeyMap::Table::slot_of(const Digest& digest) {
   std::size_t index = digest[1] % slots.size();
   while (slots[index].offset >= 0 && slots[index].digest != digest) {
     if (++index == slots.size()) index = 0;
@@ -43,7 +43,7 @@ KeyMap::Slot& KeyMap::Table::place_of(const Digest& digest) {
 
 void KeyMap::Table::grow_to(std::size_t slot_count) {
   for (const Slot& slot : std::exchange(slots, std::vector<Slot>(slot_count))) {
-    if (slot.offset >= 0) place_of(slot.digest) = slot;
+    if (slot.offset >= 0) slot_of(slot.digest) = slot;
   }
 }
 
@@ -52,7 +52,7 @@ bool KeyMap::put(Bytes key, std::int64_t offset) {
   Table& table = table_of(digest);
   const std::size_t size = table.slots.size();
   if (size < slots_max_ && table.used >= size / 4 * 3) table.grow_to(std::min(std::max(2 * size, first_slots), slots_max_));
-  Slot& slot = table.place_of(digest);
+  Slot& slot = table.slot_of(digest);
   if (slot.offset < 0) {
     if (table.used == keys_max_) return false;
     ++table.used;
@@ -64,7 +64,7 @@ bool KeyMap::put(Bytes key, std::int64_t offset) {
 std::int64_t KeyMap::newest(Bytes key) {
   const Digest digest = digest_of(key);
   Table& table = table_of(digest);
-  return table.slots.empty() ? -1 : table.place_of(digest).offset;
+  return table.slots.empty() ? -1 : table.slot_of(digest).offset;
 }
 
 std::size_t KeyMap::key_count() const {

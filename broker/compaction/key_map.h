@@ -52,7 +52,7 @@ class KeyMap {
     std::size_t used = 0;
 
     /// The slot that has the digest, or the free one where it belongs. Requires: there are slots.
-    Slot& place_of(const Digest& digest);
+    Slot& slot_of(const Digest& digest);
     void grow_to(std::size_t slot_count);
   };
 

@@ -26,7 +26,7 @@ bool same_value(std::string_view key, const ConfigValues& a, const ConfigValues&
   return in_a->second == in_b->second;
 }
 
-Outcome<> check_place(const metadata::ClusterImage& image, ConfigScope scope, const std::string& name) {
+Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope, const std::string& name) {
   if (scope == ConfigScope::topic) {
     if (image.topic(name) != nullptr) return {};
     TRY(metadata::check_topic_name(name));
@@ -72,7 +72,7 @@ void Controller::begin_shared_settings() {
 
 Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits,
                                    bool validate_only) {
-  TRY(check_place(image_, scope, name));
+  TRY(check_position(image_, scope, name));
   TRY(check_not_shared(scope, name, edits));
   TRY(spend(1));
   const ConfigValues before = image_.config(scope, name);

@@ -73,7 +73,7 @@ class Followers {
     }
     std::vector<BrokerId> replicas;
     replicas.reserve(chosen.size());
-    for (const std::size_t place : chosen) replicas.push_back(ring_[place].broker);
+    for (const std::size_t index : chosen) replicas.push_back(ring_[index].broker);
     return replicas;
   }
 
@@ -82,15 +82,15 @@ class Followers {
 
   // The first candidate after the leader in the ring wins a tie.
   std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack, const Counts& with_chosen) const {
-    const auto cost = [&](std::size_t place) {
-      const std::int64_t load = at_position_[position][place];
-      const std::int64_t pairing = position == 1 ? successions_[leader][place] : with_chosen[place] + load;
-      return std::tuple(with_chosen[place] < 0, in_rack[ring_[place].rack], pairing, load);
+    const auto cost = [&](std::size_t index) {
+      const std::int64_t load = at_position_[position][index];
+      const std::int64_t pairing = position == 1 ? successions_[leader][index] : with_chosen[index] + load;
+      return std::tuple(with_chosen[index] < 0, in_rack[ring_[index].rack], pairing, load);
     };
     std::size_t found = leader;
     for (std::size_t distance = 1; distance < ring_.size(); ++distance) {
-      const std::size_t place = (leader + distance) % ring_.size();
-      if (cost(place) < cost(found)) found = place;
+      const std::size_t index = (leader + distance) % ring_.size();
+      if (cost(index) < cost(found)) found = index;
     }
     return found;
   }

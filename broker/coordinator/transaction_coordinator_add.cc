@@ -12,14 +12,14 @@ namespace {
 constexpr Duration batched_markers_timeout = 100ms;
 constexpr Duration batched_commit_timeout = 1s;
 
-template <class Judge>
-AdditionResult result_of(const Addition& addition, const Judge& judge) {
+template <class Check>
+AdditionResult result_of(const Addition& addition, const Check& check) {
   AdditionResult result{addition.transactional_id, {}};
   for (const auto& topic : addition.topics) {
     result.topic_results.push_back({topic.name, {}});
     for (const std::int32_t index : topic.partitions) {
-      const Outcome<> judged = judge(topic.name, index);
-      result.topic_results.back().results_by_partition.push_back({index, judged ? ErrorCode::none : judged.error().code});
+      const Outcome<> checked = check(topic.name, index);
+      result.topic_results.back().results_by_partition.push_back({index, checked ? ErrorCode::none : checked.error().code});
     }
   }
   return result;

@@ -7,7 +7,7 @@
 
 namespace faultline::fetch_cache {
 
-SessionId SessionCache::open(std::uint32_t draw, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now) {
+SessionId SessionCache::open(std::uint32_t sample, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now) {
   // Close the follower's other sessions. A follower has only one fetcher for each leader, and it
   // cannot close a session whose first response was lost.
   for (auto next = sessions_.begin(); owner.replica >= 0 && next != sessions_.end();) {
@@ -15,7 +15,7 @@ SessionId SessionCache::open(std::uint32_t draw, const Owner& owner, bool has_to
     if (session.owner.replica == owner.replica && session.owner.principal == owner.principal) end(id);
   }
   if (!make_capacity(1, bytes, bytes, now)) return no_session;
-  auto id = static_cast<SessionId>(draw % INT32_MAX) + 1;
+  auto id = static_cast<SessionId>(sample % INT32_MAX) + 1;
   while (sessions_.contains(id) || std::ranges::count(ended_, id) > 0) id = id % INT32_MAX + 1;
   sessions_[id] = {.owner = owner, .has_topic_ids = has_topic_ids, .bytes = bytes, .opened_at = now, .used_at = now};
   bytes_ += bytes;

@@ -50,9 +50,9 @@ class SessionCache {
  public:
   explicit SessionCache(const Limits& limits) : limits_(limits) {}
 
-  /// Creates a busy session with the first free id at or after `draw`. If the owner is a follower,
+  /// Creates a busy session with the first free id at or after `sample`. If the owner is a follower,
   /// closes its other sessions. Returns no_session if the cache has no capacity.
-  SessionId open(std::uint32_t draw, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now);
+  SessionId open(std::uint32_t sample, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now);
   /// Checks an incremental request, and makes the session busy if the request is accepted. Another
   /// owner's session counts as not found.
   Verdict resume(SessionId id, std::int32_t epoch, const Owner& owner, bool has_topic_ids, Time now);

@@ -109,13 +109,13 @@ std::uint64_t PartitionLog::bytes_between(std::int64_t offset, std::int64_t end)
   return segments_.bytes_between(offset, end);
 }
 
-Result<std::optional<TimestampPlace>> PartitionLog::batch_below(std::int64_t batch_offset, std::int64_t upper_bound) {
+Result<std::optional<TimestampPosition>> PartitionLog::batch_below(std::int64_t batch_offset, std::int64_t upper_bound) {
   ReadResult found = TRY(read(std::max(batch_offset, log_start_), {upper_bound, 1, true}));
-  if (found.batches.empty()) return std::optional<TimestampPlace>();
-  return std::optional<TimestampPlace>(TimestampPlace{batch_offset, std::move(found.batches.front())});
+  if (found.batches.empty()) return std::optional<TimestampPosition>();
+  return std::optional<TimestampPosition>(TimestampPosition{batch_offset, std::move(found.batches.front())});
 }
 
-Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t timestamp, std::int64_t upper_bound,
+Result<std::optional<TimestampPosition>> PartitionLog::find_timestamp(std::int64_t timestamp, std::int64_t upper_bound,
                                                                    std::int64_t from) {
   const auto search = [&]() -> Result<std::int64_t> {
     const std::vector<SegmentPtr> segments = segments_.all();  // Copy the list, because it may change while the search is suspended.
@@ -129,10 +129,10 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_timestamp(std::int64_t 
     return upper_bound;
   };
   const std::int64_t offset = TRY(undisturbed(write_lock_, segments_, search));
-  return offset < upper_bound ? batch_below(offset, upper_bound) : std::optional<TimestampPlace>();
+  return offset < upper_bound ? batch_below(offset, upper_bound) : std::optional<TimestampPosition>();
 }
 
-Result<std::optional<TimestampPlace>> PartitionLog::find_max_timestamp(std::int64_t upper_bound, std::int64_t from) {
+Result<std::optional<TimestampPosition>> PartitionLog::find_max_timestamp(std::int64_t upper_bound, std::int64_t from) {
   const auto search = [&]() -> Result<Segment::Newest> {
     const std::vector<SegmentPtr> segments = segments_.all();
     Segment::Newest newest;
@@ -146,7 +146,7 @@ Result<std::optional<TimestampPlace>> PartitionLog::find_max_timestamp(std::int6
     return newest;
   };
   const Segment::Newest newest = TRY(undisturbed(write_lock_, segments_, search));
-  if (newest.timestamp == SparseIndex::no_timestamp) return std::optional<TimestampPlace>();
+  if (newest.timestamp == SparseIndex::no_timestamp) return std::optional<TimestampPosition>();
   return batch_below(newest.batch_offset, upper_bound);
 }
 

@@ -70,7 +70,7 @@ struct AppendInfo {
 };
 
 /// The result of a search by time.
-struct TimestampPlace {
+struct TimestampPosition {
   std::int64_t batch_offset = 0;  // The base offset of the batch that may contain the record.
   Slice batch;  // The bytes of the batch, which have been verified.
 };
@@ -157,9 +157,9 @@ class PartitionLog {
   /// Finds the first batch that may hold a record at or after `timestamp`. The batch must be below
   /// `upper_bound` and not entirely below `from`. If the log starts inside that batch, the record
   /// may already be deleted. Suspends, and returns the same errors as read().
-  Result<std::optional<TimestampPlace>> find_timestamp(std::int64_t timestamp, std::int64_t upper_bound, std::int64_t from = 0);
+  Result<std::optional<TimestampPosition>> find_timestamp(std::int64_t timestamp, std::int64_t upper_bound, std::int64_t from = 0);
   /// Like find_timestamp(), for the greatest timestamp of all. Suspends. Errors: as read.
-  Result<std::optional<TimestampPlace>> find_max_timestamp(std::int64_t upper_bound, std::int64_t from = 0);
+  Result<std::optional<TimestampPosition>> find_max_timestamp(std::int64_t upper_bound, std::int64_t from = 0);
 
   std::int64_t log_start() const { return log_start_; }
   std::int64_t log_end() const { return log_end_; }
@@ -384,7 +384,7 @@ class PartitionLog {
 
   // log_read.cc
   Result<> check_epochs(Segment& segment, const ReadResult& result) const;
-  Result<std::optional<TimestampPlace>> batch_below(std::int64_t batch_offset, std::int64_t upper_bound);
+  Result<std::optional<TimestampPosition>> batch_below(std::int64_t batch_offset, std::int64_t upper_bound);
 
   // repair.cc
   Result<bool> repair_locked(const Slice& batches);

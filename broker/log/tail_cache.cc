@@ -35,8 +35,8 @@ void TailCache::shrink() {
 
 void TailCache::share_memory() {
   std::list<TailCache*>& caches = commons_->caches;
-  if (!place_) place_ = caches.insert(caches.end(), this);
-  caches.splice(caches.end(), caches, *place_);
+  if (!position_) position_ = caches.insert(caches.end(), this);
+  caches.splice(caches.end(), caches, *position_);
   while (commons_->cached_bytes.count > commons_->cached_bytes.max) {
     TailCache& coldest = *caches.front();
     coldest.entries_.empty() ? coldest.clear() : coldest.drop_oldest();
@@ -61,8 +61,8 @@ void TailCache::drop_below(std::int64_t offset) {
 }
 
 void TailCache::clear() {
-  if (place_) commons_->caches.erase(*place_);
-  place_.reset();
+  if (position_) commons_->caches.erase(*position_);
+  position_.reset();
   entries_.clear();
   bytes_ = 0;
 }
@@ -79,8 +79,8 @@ std::deque<TailCache::Entry>::const_iterator TailCache::find(std::int64_t offset
 
 std::uint64_t TailCache::bytes_between(std::int64_t offset, std::int64_t end) const {
   ENSURE(holds(offset));
-  const auto behind = find(end);
-  const std::uint64_t total = behind == entries_.end() ? bytes_added_ : behind->bytes_before;
+  const auto following = find(end);
+  const std::uint64_t total = following == entries_.end() ? bytes_added_ : following->bytes_before;
   return total - std::min(total, find(offset)->bytes_before);
 }
 

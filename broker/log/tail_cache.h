@@ -76,7 +76,7 @@ class TailCache {
 
   LogCommons* const commons_;
   /// This cache's position in the list of caches in `commons_`.
-  std::optional<std::list<TailCache*>::iterator> place_;
+  std::optional<std::list<TailCache*>::iterator> position_;
   std::size_t bytes_max_;
   std::deque<Entry> entries_;
   std::size_t bytes_ = 0;

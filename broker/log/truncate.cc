@@ -52,8 +52,8 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   offset = std::min(offset, written_end_);  // Queued batches are always dropped.
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
-    const Segment::Place place = TRY(last->find(context_.disk, timeout(), offset));
-    offset = std::max(place.header.base_offset, log_start_);  // The log may start inside this batch.
+    const Segment::Location position = TRY(last->find(context_.disk, timeout(), offset));
+    offset = std::max(position.header.base_offset, log_start_);  // The log may start inside this batch.
   }
 
   TRY(promise_up_to(offset));

@@ -12,7 +12,7 @@ using monitor::Labels;
 using monitor::Metric;
 using monitor::MetricsPage;
 
-struct DirectoryFigures {
+struct DirectoryMetrics {
   std::string path;
   bool is_offline = false;
   bool refuses_writes = false;
@@ -20,26 +20,26 @@ struct DirectoryFigures {
 };
 
 /// Reads everything that the metrics report about data directories. Suspends.
-std::vector<DirectoryFigures> read_directories(Broker& broker, Env& env) {
+std::vector<DirectoryMetrics> read_directories(Broker& broker, Env& env) {
   constexpr Duration timeout = 1s;
-  std::vector<DirectoryFigures> figures;
+  std::vector<DirectoryMetrics> metrics;
   for (const LogDirectory& directory : broker.log_directories().all()) {
     const Result<DiskSpace> space = directory.space(after(env.clock.now(), timeout));
     const bool refuses_writes = !directory.failure && directory.budget.refuses_writes(env.clock.now());
-    figures.push_back(
+    metrics.push_back(
         {directory.path, directory.failure.has_value(), refuses_writes, space ? std::optional(*space) : std::nullopt});
   }
-  figures.front().is_offline = broker.config().has_broker_role() && broker.replicas().disk_failure().has_value();
-  return figures;
+  metrics.front().is_offline = broker.config().has_broker_role() && broker.replicas().disk_failure().has_value();
+  return metrics;
 }
 
-void write_directories(MetricsPage& page, const std::vector<DirectoryFigures>& directories) {
+void write_directories(MetricsPage& page, const std::vector<DirectoryMetrics>& directories) {
   page.gauge("kafka_log_logmanager_offlinelogdirectorycount", "Data directories that have failed.")
-      .add(std::ranges::count(directories, true, &DirectoryFigures::is_offline));
+      .add(std::ranges::count(directories, true, &DirectoryMetrics::is_offline));
   Metric& free = page.gauge("faultline_disk_free_bytes", "Free space on the volume of a data directory.");
   Metric& total = page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.");
   Metric& full = page.gauge("faultline_disk_full", "1 while a data directory refuses writes for lack of space.");
-  for (const DirectoryFigures& directory : directories) {
+  for (const DirectoryMetrics& directory : directories) {
     const Labels labels = Labels().with("directory", directory.path);
     full.add(directory.refuses_writes, labels);
     if (!directory.space) continue;

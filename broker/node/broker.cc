@@ -56,7 +56,7 @@ void set_limits(LogCommons& logs, const BrokerConfig& config) {
   logs.read_files_max = static_cast<std::size_t>(config.spare_descriptors);
 }
 
-Uuid draw_id(RandomStream& ids) {
+Uuid sample_id(RandomStream& ids) {
   const std::uint64_t high = ids.next();
   const std::uint64_t low = ids.next();
   return Uuid::of(high, low);
@@ -161,10 +161,10 @@ Result<> Broker::open_directory() {
     RandomStream ids = env_.random.stream("storage ids");
     StorageFormat format;
     format.node_id = config_.node_id;
-    format.directory_id = draw_id(ids);
+    format.directory_id = sample_id(ids);
     format.cluster_id = config_.cluster_id;
     if (config_.is_alone()) {
-      if (format.cluster_id.empty()) format.cluster_id = to_string(draw_id(ids));
+      if (format.cluster_id.empty()) format.cluster_id = to_string(sample_id(ids));
       format.voters =
           raft::VoterSet({{.key = replica_key(config_.node_id, format.directory_id), .endpoint = config_.controller_listeners}});
     } else if (format.cluster_id.empty()) {

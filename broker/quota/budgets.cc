@@ -21,9 +21,9 @@ TokenBucket& Budgets::bucket_of(const Rule& rule, Time now) {
   forget_some(now);
   metadata::QuotaEntity key = copy_of(rule.owner);
   if (bytes_ + bucket_bytes + key.name_bytes() > bytes_max_) key = copy_of(rule.entity);
-  const auto [place, is_new] = buckets_.try_emplace(std::move(key));
-  if (is_new) bytes_ += bucket_bytes + place->first.name_bytes();
-  return place->second;
+  const auto [iterator, is_new] = buckets_.try_emplace(std::move(key));
+  if (is_new) bytes_ += bucket_bytes + iterator->first.name_bytes();
+  return iterator->second;
 }
 
 void Budgets::forget_some(Time now) {

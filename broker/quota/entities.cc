@@ -146,13 +146,13 @@ Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quo
   TRY(check_combination(wanted));
 
   std::vector<Entry> entries;
-  std::map<metadata::QuotaEntityView, std::size_t> places;  // The values are indexes into `entries`.
+  std::map<metadata::QuotaEntityView, std::size_t> indexes;  // The values are indexes into `entries`.
   for (std::size_t kind = 0; kind < quotas.size(); ++kind) {
     for (const auto& [entity, value] : quotas[kind]) {
       if (!matches(entity, wanted, filter.strict)) continue;
-      const auto [place, is_new] = places.try_emplace(entity, entries.size());
+      const auto [iterator, is_new] = indexes.try_emplace(entity, entries.size());
       if (is_new) entries.push_back({parts_of(entity), {}});
-      entries[place->second].values.push_back({std::string(quota_keys[kind]), value});
+      entries[iterator->second].values.push_back({std::string(quota_keys[kind]), value});
     }
   }
   return entries;

@@ -16,7 +16,7 @@ void FollowerRole::pause(Time now, Duration longest) {
   not_before_ = after(now, last_pause_);
 }
 
-void FollowerRole::answered(std::int64_t leader_watermark, std::int64_t leader_start) {
+void FollowerRole::on_response(std::int64_t leader_watermark, std::int64_t leader_start) {
   leader_watermark_ = leader_watermark;
   leader_start_ = leader_start;
 }

@@ -41,7 +41,7 @@ class FollowerRole {
   void pause_until(Time time) { not_before_ = time; }
 
   /// The leader's response, which gave these bounds, is about to be stored.
-  void answered(std::int64_t leader_watermark, std::int64_t leader_start);
+  void on_response(std::int64_t leader_watermark, std::int64_t leader_start);
   /// The log has to become durable up to `end` before the next fetch.
   void begin_storing(std::int64_t end);
   /// Whether a full disk has made the log take back records that are being stored.

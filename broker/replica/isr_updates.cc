@@ -11,7 +11,7 @@ namespace {
 using replication::IsrResponse;
 using Response = protocol::AlterPartitionResponse;
 
-constexpr TracePoint not_answered{"isr.not_answered", TraceLevel::debug};
+constexpr TracePoint no_response{"isr.not_answered", TraceLevel::debug};
 
 // The timeout for a response, and the pause between two attempts. The pause allows for a change of
 // controller.
@@ -68,7 +68,7 @@ void IsrUpdates::run() {
     Result<Response> response = peers_.alter_partition(request_for(batch), deadline, repeated);
     if (!response && response.error() == Errc::cancelled) return;
     if (env_.buggify.fires("isr.lose_answer")) response = Error(Errc::connection_reset);
-    if (!response) env_.trace.emit(not_answered, {{"why", to_string(response.error().code)}});
+    if (!response) env_.trace.emit(no_response, {{"why", to_string(response.error().code)}});
     Response nothing;
     nothing.error_code = ErrorCode::network_exception;
     const bool again = take_in(batch, response ? *response : nothing, repeated);

@@ -398,7 +398,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // partition_produce.cc
   bool has_capacity_for_producer() const;
-  Outcome<std::optional<AppendedBatch>> judge_producer(const protocol::BatchView& batch, protocol::Version produce_version);
+  Outcome<std::optional<AppendedBatch>> check_producer(const protocol::BatchView& batch, protocol::Version produce_version);
   Outcome<> check_predecessors(const replication::ProducerBatch& batch, protocol::Version produce_version);
   bool may_lack_first_batch() const;
   void note_taken_back();

@@ -58,7 +58,7 @@ PartitionDirectories::PartitionDirectories(Env& env, Duration disk_timeout)
       ids_(env.random.stream("directory ids")),
       removals_(env.tasks) {}
 
-Uuid PartitionDirectories::draw_id() {
+Uuid PartitionDirectories::sample_id() {
   const std::uint64_t high = ids_.next();
   const std::uint64_t low = ids_.next();
   return Uuid::of(high, low);
@@ -330,7 +330,7 @@ Result<> PartitionDirectories::delete_log(const FoundDirectory& found) {
 }
 
 Result<> PartitionDirectories::put_away(Disk& disk, const std::string& directory) {
-  const std::string away = std::string(deleted_prefix) + to_string(draw_id());
+  const std::string away = std::string(deleted_prefix) + to_string(sample_id());
   TRY(disk.rename(directory, away, deadline()));
   TRY(disk.sync_dir("", deadline()));
   remove_in_background(disk, away);

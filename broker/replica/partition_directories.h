@@ -94,7 +94,7 @@ class PartitionDirectories {
   Result<bool> was_never_finished(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
   Result<> put_away(Disk& disk, const std::string& directory);
   void remove_in_background(Disk& disk, const std::string& away);
-  Uuid draw_id();
+  Uuid sample_id();
   Time deadline() const { return after(env_.clock.now(), disk_timeout_); }
 
   // Constant after construction.

@@ -99,7 +99,7 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
   // A response that arrives while records are being stored or the log is being truncated belongs to
   // an earlier role. That role may have had the same leader or a different leader.
   if (role == nullptr || !role->fetching()) return;
-  const replication::FollowerStep step = mind_compaction(role->rules().judge(asked, as_rules_see_it(response), follower_log()),
+  const replication::FollowerStep step = mind_compaction(role->rules().check(asked, as_rules_see_it(response), follower_log()),
                                                          response.log_start_offset, response.high_watermark);
   if (std::holds_alternative<replication::AppendRecords>(step)) {
     store(*role, response);
@@ -113,7 +113,7 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
 }
 
 void Partition::store(FollowerRole& role, const PartitionResponse& response) {
-  role.answered(response.high_watermark, response.log_start_offset);
+  role.on_response(response.high_watermark, response.log_start_offset);
   std::int64_t end = log_->log_end();
   if (!response.records.empty() && !has_space_to_store(log_->context(), topic_partition_.topic, response.records)) {
     role.pause_until(after(host_.env.clock.now(), full_follower_pause));

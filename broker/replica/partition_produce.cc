@@ -49,7 +49,7 @@ Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::
   if (!checked) return ApiError(protocol::produce_error_code(checked.error().code), checked.error().detail);
   const protocol::BatchView& batch = checked->batch;
   const bool append_time = config_.message_timestamp_type == "LogAppendTime";
-  if (std::optional<AppendedBatch> original = TRY(judge_producer(batch, produce_version))) {
+  if (std::optional<AppendedBatch> original = TRY(check_producer(batch, produce_version))) {
     if (!append_time) original->log_append_time_ms = -1;
     return *original;
   }
@@ -92,7 +92,7 @@ bool Partition::has_capacity_for_producer() const {
 }
 
 // Returns the original batch if `batch` is a duplicate, or nullopt if `batch` may be appended.
-Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::BatchView& batch,
+Outcome<std::optional<AppendedBatch>> Partition::check_producer(const protocol::BatchView& batch,
                                                                 protocol::Version produce_version) {
   if (!batch.has_producer_id()) return std::optional<AppendedBatch>();
   if (!has_capacity_for_producer() && !log_->producers().entries().contains(batch.producer_id())) {
@@ -106,7 +106,7 @@ Outcome<std::optional<AppendedBatch>> Partition::judge_producer(const protocol::
   claimed.last_sequence = batch.last_sequence();
   claimed.transactional = batch.is_transactional();
 
-  const replication::ProducerVerdict verdict = log_->producers().judge(claimed);
+  const replication::ProducerVerdict verdict = log_->producers().check(claimed);
   const auto* rejection = std::get_if<replication::ProducerError>(&verdict);
   const bool is_out_of_order = rejection != nullptr && *rejection == replication::ProducerError::out_of_order_sequence;
   if (is_out_of_order || log_->producers().find(claimed.producer_id) == nullptr)

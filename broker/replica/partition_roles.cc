@@ -124,7 +124,7 @@ void Partition::on_follower_cannot_write(const replication::FollowerFetch& follo
 void Partition::on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response) {
   auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
-  take(role->rules.answered(response, host_.env.clock.now()));
+  take(role->rules.on_response(response, host_.env.clock.now()));
   role->rules.check_invariants();
 }
 

@@ -62,7 +62,7 @@ Outcome<CommitTicket> Partition::append_marker(const replication::Marker& marker
   if (!leads()) return ApiError(ErrorCode::not_leader_or_follower);
 
   const replication::ProducerEntry* entry = log_->producers().find(marker.producer_id);
-  const MarkerVerdict verdict = replication::judge_marker(marker, entry);
+  const MarkerVerdict verdict = replication::check_marker(marker, entry);
   if (verdict == MarkerVerdict::invalid_producer_epoch) return ApiError(ErrorCode::invalid_producer_epoch);
   if (verdict == MarkerVerdict::coordinator_fenced) return ApiError(ErrorCode::transaction_coordinator_fenced);
   // A duplicate marker gets its response when the original is committed.

@@ -263,7 +263,7 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
     return Error(Errc::resource_exhausted, "max.partitions.per.broker is reached");
   if (std::exchange(slot.name, target.name) != target.name) names_.insert(target.name);
   TRY(directory_changes_.acquire());
-  const HeldPermits place(directory_changes_, 1);
+  const HeldPermits permit(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout);
   std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.name, id.topic_id, config));
   slot.partition = std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
@@ -283,7 +283,7 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
   retire_leaving(slot);
   if (slot.name != TopicPartition{}) {
     TRY(directory_changes_.acquire());
-    const HeldPermits place(directory_changes_, 1);
+    const HeldPermits permit(directory_changes_, 1);
     TRY(directory_.delete_log({slot.name, id.topic_id}));
     env_.trace.emit(log_removed, {{"partition", to_string(slot.name)}});
     names_.erase(names_.find(std::exchange(slot.name, {})));

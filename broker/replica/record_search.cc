@@ -26,9 +26,9 @@ Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch
 
 Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log, std::int64_t timestamp_ms, std::int64_t end) {
   for (std::int64_t from = 0;;) {
-    const std::optional<TimestampPlace> place = TRY(log.find_timestamp(timestamp_ms, end, from));
-    if (!place) return std::optional<OffsetAndTimestamp>();
-    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
+    const std::optional<TimestampPosition> position = TRY(log.find_timestamp(timestamp_ms, end, from));
+    if (!position) return std::optional<OffsetAndTimestamp>();
+    const protocol::BatchView batch = TRY(protocol::BatchView::parse(position->batch));
     std::optional<OffsetAndTimestamp> found;
     TRY(visit_records(log, batch, [&](const OffsetAndTimestamp& record) {
       if (record.timestamp_ms >= timestamp_ms) found = record;
@@ -42,9 +42,9 @@ Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log, 
 Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::int64_t end) {
   std::optional<OffsetAndTimestamp> newest;
   for (std::int64_t from = 0;;) {
-    const std::optional<TimestampPlace> place = TRY(log.find_max_timestamp(end, from));
-    if (!place) return newest;
-    const protocol::BatchView batch = TRY(protocol::BatchView::parse(place->batch));
+    const std::optional<TimestampPosition> position = TRY(log.find_max_timestamp(end, from));
+    if (!position) return newest;
+    const protocol::BatchView batch = TRY(protocol::BatchView::parse(position->batch));
     TRY(visit_records(log, batch, [&](const OffsetAndTimestamp& record) {
       if (!newest || record.timestamp_ms > newest->timestamp_ms) newest = record;
       return true;

@@ -82,19 +82,19 @@ Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories&
 
 Result<> Replicas::open_logs() {
   const std::vector<PartitionDirectories::FoundDirectory> found = TRY(directory_.find_logs());
-  Semaphore places(openings_at_once);
+  Semaphore permits(openings_at_once);
   Result<> opened;
   TaskGroup openings(env_.tasks);
 
   for (const PartitionDirectories::FoundDirectory& directory : found) {
-    TRY(places.acquire());
+    TRY(permits.acquire());
     const TopicIdPartition id{directory.topic_id, directory.name.partition};
     slots_[id].name = directory.name;
     names_.insert(directory.name);
     openings.spawn("replicas.open", [&, id] {
       const Result<> one = open_one(id, slots_.at(id));
       if (opened && !one) opened = one;
-      places.release();
+      permits.release();
     });
   }
 

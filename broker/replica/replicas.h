@@ -200,10 +200,10 @@ class Replicas {
   void note_reports_done();
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
   DamagedLog::Source batches_of_others(const TopicIdPartition& id, const DamagedLog& log);
-  Result<> mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted);
+  Result<> rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log, const SegmentInspection& inspection, bool compacted);
   Result<PeerResponse> first_batch_of(replication::BrokerId other, const TopicIdPartition& id, std::int64_t offset);
   std::optional<std::int64_t> deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
-                                                const SegmentSurvey& survey);
+                                                const SegmentInspection& inspection);
   bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset);
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);

@@ -102,14 +102,14 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
 Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
-  const bool answered = request.acks != 0;
+  const bool responded = request.acks != 0;
   FinishProduce finish = start_produce(call.context, request, call.header.api_version, std::move(memory));
   Caller& caller = call.context.caller;
   charge_produced(caller, call.header, call.body.size());
-  return FinishRequest([&caller, header = std::move(call.header), answered, finish = std::move(finish)]() -> Result<Reply> {
+  return FinishRequest([&caller, header = std::move(call.header), responded, finish = std::move(finish)]() -> Result<Reply> {
     protocol::ProduceResponse response = TRY(finish());
     response.throttle_time_ms = throttle_time_ms(caller, header);  // This call also charges the request's time, so it is needed even with acks=0.
-    return answered ? reply_to(header, response) : Reply{};
+    return responded ? reply_to(header, response) : Reply{};
   });
 }
 

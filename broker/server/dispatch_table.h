@@ -75,7 +75,7 @@ Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response r
 template <class Context>
 FinishRequest defer(Call<Context>&& call, std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
   return [call = std::move(call), finish] {
-    call.context.caller.throttle.answering = &call.header;
+    call.context.caller.throttle.responding = &call.header;
     return finish(call);
   };
 }

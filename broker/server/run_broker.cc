@@ -18,7 +18,7 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, co
   if (!broker.config().is_alone() && broker.config().has_controller_role())
     TRY(controllers.emplace(env, broker, admission).listen());
 
-  Event answered;
+  Event responded;
   Companions parts(env.tasks);
   if (monitor.is_wanted()) parts.start("monitor", [&] { return monitor.run(broker, stop); });
   parts.start("broker", [&] { return broker.run(); });
@@ -26,7 +26,7 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, co
   if (broker.config().has_broker_role()) {
     parts.start("listener", [&] {
       Result<> ended = server.run();
-      answered.set();
+      responded.set();
       return ended;
     });
   }
@@ -44,7 +44,7 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, co
     broker.resign();  // Otherwise responses would wait for records that can no longer be committed.
   }
   server.stop();
-  if (broker.config().has_broker_role()) TRY(answered.wait());
+  if (broker.config().has_broker_role()) TRY(responded.wait());
   return parts.end();
 }
 

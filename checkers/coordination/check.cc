@@ -81,11 +81,11 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
 MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
   const Step* last_heard = nullptr;
   std::size_t unconfirmed = 0;  // The index of this connection's first response whose request is not known to have reached the quorum.
-  for (std::size_t place = 0; place < session.steps.size(); ++place) {
-    const Step& step = session.steps[place];
+  for (std::size_t index = 0; index < session.steps.size(); ++index) {
+    const Step& step = session.steps[index];
     if (step.kind == Step::Kind::connected) {
       last_heard = &step;
-      unconfirmed = place + 1;
+      unconfirmed = index + 1;
     }
     if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
     const bool is_in_time = last_heard != nullptr && step.at < last_heard->sent + session.timeout;

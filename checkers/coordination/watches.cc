@@ -30,7 +30,7 @@ class WatchChecker {
 
   Finding take(const Step& step) {
     if (step.kind == Step::Kind::connected) {
-      owed_.clear();
+      required_.clear();
       armed_.clear();
       connection_ = &step;
       return std::nullopt;
@@ -39,7 +39,7 @@ class WatchChecker {
     if (step.kind == Step::Kind::restored) return take_restoration(step);
     advance_to(step.zxid);
     if (step.kind == Step::Kind::event) return take_event(step);
-    if (!owed_.empty()) return lost(owed_.front(), step);
+    if (!required_.empty()) return lost(required_.front(), step);
     const auto is_same = [&](const Step* set) { return set->watch == step.watch && set->path == step.path; };
     if (step.watch != Watch::none && std::ranges::none_of(held_, is_same)) {
       held_.push_back(&step);
@@ -49,7 +49,7 @@ class WatchChecker {
   }
 
  private:
-  struct Owed {
+  struct RequiredEvent {
     const Step* watch;
     const Event* event;
   };
@@ -62,7 +62,7 @@ class WatchChecker {
     for (const Event& event : timeline_.between(armed_.empty() ? zxid : reached_, zxid)) {
       const auto watch = std::ranges::find_if(armed_, [&](const Step* set) { return fires(*set, event.type, event.path); });
       if (watch == armed_.end()) continue;
-      if (event.is_public) owed_.push_back({*watch, &event});
+      if (event.is_public) required_.push_back({*watch, &event});
       remove_fired(armed_, event.type, event.path);
     }
     reached_ = std::max(reached_, zxid);
@@ -72,15 +72,15 @@ class WatchChecker {
     const auto is_it = [&](const Event& event) {
       return event.zxid == step.zxid && event.type == step.event && event.path == step.path;
     };
-    if (std::ranges::none_of(owed_, [&](const Owed& owed) { return is_it(*owed.event); })) {
+    if (std::ranges::none_of(required_, [&](const RequiredEvent& required) { return is_it(*required.event); })) {
       const std::vector<Event>& events = timeline_.of(step.path);
       const auto cause = std::ranges::find_if(events, is_it);
       if (cause == events.end()) return unwanted(anomaly::event_invented, step, "although no such change has happened");
       if (!cause->is_public) return unwanted(anomaly::event_without_right, step, "although it may not read that znode");
       return unwanted(anomaly::event_invented, step, "although it had no watch for it");
     }
-    if (!is_it(*owed_.front().event)) return lost(owed_.front(), step);
-    owed_.pop_front();
+    if (!is_it(*required_.front().event)) return lost(required_.front(), step);
+    required_.pop_front();
     remove_fired(held_, step.event, step.path);
     return std::nullopt;
   }
@@ -118,11 +118,11 @@ class WatchChecker {
     return std::nullopt;
   }
 
-  Finding lost(const Owed& owed, const Step& later) const {
+  Finding lost(const RequiredEvent& required, const Step& later) const {
     return finding_of(
-        anomaly::event_lost, session_, owed.event->path, {owed.watch, &later},
+        anomaly::event_lost, session_, required.event->path, {required.watch, &later},
         fmt::format("{} has seen zxid {} without the event {} of zxid {}, for which it had set a watch", session_.client,
-                    hex(later.zxid), event_text(owed.event->type, owed.event->path), hex(owed.event->zxid)));
+                    hex(later.zxid), event_text(required.event->type, required.event->path), hex(required.event->zxid)));
   }
 
   Finding unwanted(std::string_view anomaly, const Step& event, std::string_view why) const {
@@ -139,7 +139,7 @@ class WatchChecker {
   const Step* connection_ = nullptr;
   const Step* caught_up_on_ = nullptr;  // The connection to which `to_catch_up_` belongs.
   Zxid reached_ = 0;
-  std::deque<Owed> owed_;
+  std::deque<RequiredEvent> required_;
 };
 
 }  // namespace

@@ -57,11 +57,11 @@ std::vector<std::string> unread_sets(const ReadOperations& read) {
   std::map<lin::Key, Events> sets;
   for (const lin::SetOperation& operation : operations_of<lin::SetOperation>(read)) {
     if (!operation.ok()) continue;
-    using Answer = lin::SetOutput::Answer;
+    using Reply = lin::SetOutput::Reply;
     Events& events = sets[operation.input.key];
-    if (operation.input.kind == lin::SetInput::Kind::add && operation.output.answer != Answer::no) {
+    if (operation.input.kind == lin::SetInput::Kind::add && operation.output.result != Reply::no) {
       events.first_add = std::min(events.first_add, operation.invoke_index);
-    } else if (operation.input.kind == lin::SetInput::Kind::read || operation.output.answer != Answer::not_told) {
+    } else if (operation.input.kind == lin::SetInput::Kind::read || operation.output.result != Reply::not_told) {
       events.last_look = std::max(events.last_look, operation.completion_index);
     }
   }

@@ -21,7 +21,7 @@ Result<> feed_lines(std::string_view json_lines, Converter& converter) {
   return {};
 }
 
-Result<checkers::Verdict> judge_by_model(Model model, std::string_view json_lines, std::span<const std::string> tolerated) {
+Result<checkers::Verdict> check_by_model(Model model, std::string_view json_lines, std::span<const std::string> tolerated) {
   OperationConverter converter(model);
   TRY(feed_lines(json_lines, converter));
   const ReadOperations read = std::move(converter).take();
@@ -38,10 +38,10 @@ Result<checkers::Verdict> judge_by_model(Model model, std::string_view json_line
 
 }  // namespace
 
-Result<checkers::Verdict> judge_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated) {
+Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated) {
   Workload workload = TRY(workload_of_model(name));
   if (workload == jepsen_set && is_linearizable_set(guess_workload(Format::json, json_lines, true))) workload = linearizable_set;
-  if (workload.kind == WorkloadKind::model) return judge_by_model(workload.model, json_lines, tolerated);
+  if (workload.kind == WorkloadKind::model) return check_by_model(workload.model, json_lines, tolerated);
   MessagingConverter converter(workload.checker);
   TRY(feed_lines(json_lines, converter));
   return messaging::check(workload.checker, std::move(converter).take(), tolerated).verdict;

@@ -18,9 +18,9 @@ namespace faultline::formats {
 /// is not an anomaly of this checker has no effect.
 ///
 /// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what was expected".
-Result<checkers::Verdict> judge_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated);
+Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated);
 
-/// Returns the names that judge_text() and `--model` accept, without their synonyms.
+/// Returns the names that check_text() and `--model` accept, without their synonyms.
 std::vector<std::string_view> checker_names();
 
 }  // namespace faultline::formats

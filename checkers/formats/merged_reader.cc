@@ -124,10 +124,10 @@ class MergedReader final : public EventReader {
       Value& value = entries[i + 1];
       if (!value.is_integer()) continue;
       if (entries[i].text() == "op")
-        value = Value::integer(value.integer() * files + static_cast<std::int64_t>(current_)).at(value.place());
-      if (entries[i].text() == "decided") value = Value::integer(merged_count(value.integer(), source)).at(value.place());
+        value = Value::integer(value.integer() * files + static_cast<std::int64_t>(current_)).at(value.position());
+      if (entries[i].text() == "decided") value = Value::integer(merged_count(value.integer(), source)).at(value.position());
     }
-    event.fields = Value::items(arena_.copy(entries), Kind::map).at(event.fields.place());
+    event.fields = Value::items(arena_.copy(entries), Kind::map).at(event.fields.position());
     return {};
   }
 

@@ -196,9 +196,9 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
 
 faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const SetInput& input,
                                 SetOutput& output) {
-  using Answer = SetOutput::Answer;
-  if (value.kind() == Kind::boolean) output.answer = value.is_true() ? Answer::yes : Answer::no;
-  if (input.kind == SetInput::Kind::contains && output.answer == Answer::not_told) {
+  using Reply = SetOutput::Reply;
+  if (value.kind() == Kind::boolean) output.result = value.is_true() ? Reply::yes : Reply::no;
+  if (input.kind == SetInput::Kind::contains && output.result == Reply::not_told) {
     return context.reader.error(event.value, "the completion of a contains is true or false");
   }
   if (input.kind != SetInput::Kind::read) return {};

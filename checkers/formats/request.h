@@ -21,12 +21,12 @@ class Request {
   /// Compares an ok completion with the request. The completion may omit the key, and may just
   /// acknowledge the argument with nil, true or "ok".
   /// Errors: malformed, with the position.
-  Result<> check_answer(const Value& key, const Value& answer, const EventReader& reader) const;
+  Result<> check_result(const Value& key, const Value& result, const EventReader& reader) const;
 
  private:
   enum class ArgumentKind : std::uint8_t { none, name, map, other };
 
-  bool only_acknowledges(const Value& answer) const;
+  bool only_acknowledges(const Value& result) const;
 
   std::string key_;
   std::string argument_;

@@ -72,12 +72,12 @@ std::span<const Value> Arena::copy(std::span<const Value> items) {
 
 // The recursion depth equals the nesting depth of the value, which the parsers limit.
 Value Arena::deep_copy(const Value& value) {
-  if (!value.text().empty()) return Value::text(copy(value.text()), value.kind()).at(value.place());
+  if (!value.text().empty()) return Value::text(copy(value.text()), value.kind()).at(value.position());
   if (value.items().empty()) return value;
   std::vector<Value> items;
   items.reserve(value.items().size());
   for (const Value& item : value.items()) items.push_back(deep_copy(item));
-  return Value::items(copy(items), value.kind()).at(value.place());
+  return Value::items(copy(items), value.kind()).at(value.position());
 }
 
 // Keeps a single block, so that small events need no allocation. Frees the blocks of a large event.

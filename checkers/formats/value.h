@@ -67,10 +67,10 @@ class Value {
   bool contains(std::string_view key) const;
 
   /// Returns the byte offset of the value in its form.
-  std::uint32_t place() const { return place_; }
-  Value at(std::size_t place) const {
+  std::uint32_t position() const { return position_; }
+  Value at(std::size_t index) const {
     Value copy(*this);
-    copy.place_ = static_cast<std::uint32_t>(place);
+    copy.position_ = static_cast<std::uint32_t>(index);
     return copy;
   }
 
@@ -88,7 +88,7 @@ class Value {
   bool has_text() const { return kind() >= Kind::number && kind() <= Kind::character && kind_and_size_ > 15; }
   bool has_items() const { return kind() >= Kind::vector && kind_and_size_ > 15; }
 
-  std::uint32_t place_ = 0;
+  std::uint32_t position_ = 0;
   std::uint32_t kind_and_size_ = 0;
   union {
     std::int64_t integer_ = 0;

@@ -22,7 +22,7 @@ std::vector<Finding> check_open_transactions(std::span<const OpenTransaction> op
   return findings;
 }
 
-std::vector<Finding> TransactionWatch::observe_calm(Time now, std::span<const CoordinatedTransaction> coordinated) {
+std::vector<Finding> TransactionWatch::observe_stability(Time now, std::span<const CoordinatedTransaction> coordinated) {
   std::vector<Finding> findings;
   auto before = std::exchange(first_seen_, {});
   for (const CoordinatedTransaction& transaction : coordinated) {

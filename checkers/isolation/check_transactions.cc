@@ -176,16 +176,16 @@ class Check {
         .evidence = [&](std::uint32_t from, std::uint32_t to, EdgeKind kind) { return versions.evidence(from, to, kind); },
         .out_of_budget = options_.out_of_budget};
     switch (check_visibility(history_, writes, reads, question, found_, cycles_)) {
-      case VisibilityAnswer::decided: return;
-      case VisibilityAnswer::too_many_sessions: return doubt("the history has too many sessions to decide causal consistency");
-      case VisibilityAnswer::out_of_budget: return doubt("the budget was used up before the axioms of visibility were decided");
+      case VisibilityOutcome::decided: return;
+      case VisibilityOutcome::too_many_sessions: return doubt("the history has too many sessions to decide causal consistency");
+      case VisibilityOutcome::out_of_budget: return doubt("the budget was used up before the axioms of visibility were decided");
     }
   }
 
   void count_read_appends(const WriteIndex& writes) {
     for (std::uint32_t slot = 0; slot < writes.slot_count(); ++slot) {
       const Write& write = writes.slot(slot);
-      if (write.operation == no_operation || write.place == 0) continue;
+      if (write.operation == no_operation || write.position == 0) continue;
       if (history_.transactions[write.transaction()].outcome == Outcome::ok) ++acknowledged_read_;
     }
   }

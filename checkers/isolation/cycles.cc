@@ -88,18 +88,18 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
   // Sort each component's members in ascending order, and sort the components by their first
   // members.
   constexpr std::uint32_t not_placed = no_node;
-  std::vector<std::size_t> place(count, 0);
+  std::vector<std::size_t> index(count, 0);
   std::vector<std::uint32_t> rank(count, not_placed);
   std::vector<std::size_t> starts{0};
   for (const std::uint32_t c : component) {
     if (c == no_node || size[c] < 2 || rank[c] != not_placed) continue;
     rank[c] = static_cast<std::uint32_t>(starts.size()) - 1;
-    place[c] = starts.back();
+    index[c] = starts.back();
     starts.push_back(starts.back() + size[c]);
   }
   std::vector<std::uint32_t> members(starts.back());
   for (std::uint32_t node = 0; node < component.size(); ++node) {
-    if (component[node] != no_node && size[component[node]] > 1) members[place[component[node]]++] = node;
+    if (component[node] != no_node && size[component[node]] > 1) members[index[component[node]]++] = node;
   }
 
   ComponentSearch search(history, graph, data_nodes, options);

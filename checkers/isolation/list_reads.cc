@@ -67,7 +67,7 @@ class ListReads {
     const MicroOperation& operation = history_.operations[i];
     if (key.longest_fitting != 0 && !future_) {
       const Write& write = *writes_.find(operation.key(), operation.value());
-      if (write.place != 0 && write.place <= key.longest_fitting) report_future(t, operation);
+      if (write.position != 0 && write.position <= key.longest_fitting) report_future(t, operation);
     }
     if (!key.wrote && key.first_read != no_operation && versions_.fits(key.first_read)) {
       const std::uint32_t length = history_.operations[key.first_read].count;
@@ -183,8 +183,8 @@ class ListReads {
   bool is_part_of_version(std::uint32_t transaction, const Update& update) const {
     return std::ranges::any_of(history_.operations_of(transaction), [&](const MicroOperation& operation) {
       if (operation.key() != Key(update.key) || !operation.is_write()) return false;
-      const std::uint32_t place = writes_.find(operation.key(), operation.value())->place;
-      return place != 0 && place <= update.length;
+      const std::uint32_t index = writes_.find(operation.key(), operation.value())->position;
+      return index != 0 && index <= update.length;
     });
   }
 

@@ -14,11 +14,11 @@ using checkers::Outcome;
 
 namespace {
 
-// This value in Write::place marks a write that appears in an incompatible list, but not in the
+// This value in Write::position marks a write that appears in an incompatible list, but not in the
 // longest list.
 constexpr std::uint32_t seen_elsewhere = 0xffff'ffffu;
 
-bool is_placed(const Write& write) { return write.place != 0 && write.place != seen_elsewhere; }
+bool is_placed(const Write& write) { return write.position != 0 && write.position != seen_elsewhere; }
 
 }  // namespace
 
@@ -73,12 +73,12 @@ std::span<const std::uint32_t> ListVersions::longest(Key key) const {
 }
 
 void ListVersions::place_elements() {
-  std::size_t places = 0;
+  std::size_t indexes = 0;
   for (Order& order : orders_) {
-    order.places = places;
-    places += order.length + std::size_t{1};
+    order.positions = indexes;
+    indexes += order.length + std::size_t{1};
   }
-  places_.resize(places);
+  positions_.resize(indexes);
   for (std::uint32_t key = 0; key < orders_.size(); ++key) {
     if (orders_[key].length != 0) place_elements_of(Key(key), orders_[key]);
   }
@@ -95,13 +95,13 @@ void ListVersions::place_elements_of(Key key, Order& order) {
       continue;
     }
 
-    places_[order.places + p].writer = write->transaction();
-    if (write->place != 0) {
+    positions_[order.positions + p].writer = write->transaction();
+    if (write->position != 0) {
       order.duplicate = std::min(order.duplicate, p);
       continue;
     }
     note_read_of(key, list[p], order.read);
-    write->place = p + 1;
+    write->position = p + 1;
   }
 
   if (unwritten < 2) return;
@@ -119,7 +119,7 @@ void ListVersions::note_read_of(Key key, std::uint32_t value, std::uint32_t oper
   }
   if (history_.transactions[write->transaction()].outcome != Outcome::fail) {
     effective_[write->transaction()] = true;
-  } else if (write->place == 0) {
+  } else if (write->position == 0) {
     aborted_.push_back({key.value(), value, operation});
   }
 }
@@ -134,7 +134,7 @@ void ListVersions::find_misfits() {
     for (const std::uint32_t value : list) {
       note_read_of(read.key(), value, index);
       Write* write = writes_.find(read.key(), Value(value));
-      if (write != nullptr && write->place == 0) write->place = seen_elsewhere;
+      if (write != nullptr && write->position == 0) write->position = seen_elsewhere;
     }
   });
 
@@ -151,14 +151,14 @@ void ListVersions::link_versions() {
     const Order& order = orders_[key];
     const auto list = longest(Key(key));
     std::uint32_t next = order.length;
-    places_[order.places + next].next = next;
+    positions_[order.positions + next].next = next;
     for (std::uint32_t p = order.length; p-- > 0;) {
-      Place& place = places_[order.places + p];
-      bool version = place.writer != no_transaction && effective_[place.writer];
+      Position& position = positions_[order.positions + p];
+      bool version = position.writer != no_transaction && effective_[position.writer];
       // A second lookup is needed only if the list has a duplicate.
-      if (version && order.duplicate <= p) version = writes_.find(Key(key), Value(list[p]))->place == p + 1;
+      if (version && order.duplicate <= p) version = writes_.find(Key(key), Value(list[p]))->position == p + 1;
       if (version) next = p;
-      place.next = next;
+      position.next = next;
     }
   }
 }
@@ -169,7 +169,7 @@ const Write* ListVersions::last_write(const MicroOperation& read) const {
 
 std::uint32_t ListVersions::writer_at(Key key, std::uint32_t position) const {
   const Order& order = orders_[key.value()];
-  return position < order.length ? places_[order.places + position].writer : no_transaction;
+  return position < order.length ? positions_[order.positions + position].writer : no_transaction;
 }
 
 bool ListVersions::has_duplicate(std::uint32_t operation) const {
@@ -230,18 +230,18 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
     // If a version follows a failed append, a transaction has built on a value that should not
     // exist.
     for (std::uint32_t p = 0; p < order.length; ++p) {
-      const Place& place = places_[order.places + p];
-      if (place.writer == no_transaction || history_.transactions[place.writer].outcome != Outcome::fail) continue;
-      if (place.next == order.length) break;
+      const Position& position = positions_[order.positions + p];
+      if (position.writer == no_transaction || history_.transactions[position.writer].outcome != Outcome::fail) continue;
+      if (position.next == order.length) break;
       const std::uint32_t value = longest(Key(k))[p];
-      if (std::as_const(writes_).find(Key(k), Value(value))->place != p + 1) continue;
+      if (std::as_const(writes_).find(Key(k), Value(value))->position != p + 1) continue;
       found.add(anomaly::dirty_update, [&] {
-        const std::uint32_t later = longest(Key(k))[place.next];
+        const std::uint32_t later = longest(Key(k))[position.next];
         return Finding{.subject = std::string(key),
-                       .witness = {place.writer, places_[order.places + place.next].writer},
-                       .sentence = "The aborted " + name_of(history_, place.writer) + " appended " +
+                       .witness = {position.writer, positions_[order.positions + position.next].writer},
+                       .sentence = "The aborted " + name_of(history_, position.writer) + " appended " +
                                    history_.value_text(Value(value)) + " to " + std::string(key) + ", and the committed " +
-                                   name_of(history_, places_[order.places + place.next].writer) + " appended " +
+                                   name_of(history_, positions_[order.positions + position.next].writer) + " appended " +
                                    history_.value_text(Value(later)) + " on top of it."};
       });
     }
@@ -272,14 +272,14 @@ void ListVersions::add_read_edges(EdgeList& edges, std::vector<std::uint64_t>& l
     }
 
     if (read.count != 0) {
-      const std::uint32_t writer = places_[order.places + read.count - 1].writer;
+      const std::uint32_t writer = positions_[order.positions + read.count - 1].writer;
       if (writer == t) return;
       if (writer != no_transaction && effective_[writer]) edges.add(writer, t, EdgeKind::wr);
     }
 
-    const std::uint32_t next = places_[order.places + read.count].next;
+    const std::uint32_t next = positions_[order.positions + read.count].next;
     if (next != order.length) {
-      const std::uint32_t overwriter = places_[order.places + next].writer;
+      const std::uint32_t overwriter = positions_[order.positions + next].writer;
       if (overwriter != t) edges.add(t, overwriter, EdgeKind::rw);
     } else if (order.misfit == no_operation) {
       last_readers.push_back(std::uint64_t{read.key().value()} << 32 | t);
@@ -291,7 +291,7 @@ std::vector<std::uint32_t> ListVersions::unseen_writers(Key key) const {
   std::vector<std::uint32_t> writers;
   if (!writes_.usable(key) || orders_[key.value()].misfit != no_operation) return writers;
   for (const Write& write : std::as_const(writes_).slots_of(key)) {
-    if (write.operation != no_operation && write.place == 0 && effective_[write.transaction()]) {
+    if (write.operation != no_operation && write.position == 0 && effective_[write.transaction()]) {
       writers.push_back(write.transaction());
     }
   }
@@ -306,8 +306,8 @@ void ListVersions::add_version_edges(EdgeList& edges, std::span<const std::uint6
   for (std::uint32_t key = 0; key < orders_.size(); ++key) {
     const Order& order = orders_[key];
     std::uint32_t last = no_transaction;
-    for (std::uint32_t p = places_[order.places].next; p < order.length; p = places_[order.places + p + 1].next) {
-      const std::uint32_t writer = places_[order.places + p].writer;
+    for (std::uint32_t p = positions_[order.positions].next; p < order.length; p = positions_[order.positions + p + 1].next) {
+      const std::uint32_t writer = positions_[order.positions + p].writer;
       if (last != no_transaction && last != writer) edges.add(last, writer, EdgeKind::ww);
       last = writer;
     }
@@ -345,10 +345,10 @@ Evidence ListVersions::ww_evidence(std::uint32_t from, const MicroOperation& app
   const Order& order = orders_[append.key().value()];
   const Write& write = *std::as_const(writes_).find(append.key(), append.value());
   if (!is_placed(write) && order.misfit != no_operation) return {};
-  for (std::uint32_t p = is_placed(write) ? write.place - 1 : order.length; p-- > 0;) {
-    const Place& place = places_[order.places + p];
-    if (place.next != p) continue;
-    if (place.writer != from) return {};
+  for (std::uint32_t p = is_placed(write) ? write.position - 1 : order.length; p-- > 0;) {
+    const Position& position = positions_[order.positions + p];
+    if (position.next != p) continue;
+    if (position.writer != from) return {};
     return {append.key(), Value(longest(append.key())[p]), append.value(), true};
   }
   return {};
@@ -359,14 +359,14 @@ Evidence ListVersions::rw_evidence(const MicroOperation& read, std::uint32_t to)
   const auto index = static_cast<std::uint32_t>(&read - history_.operations.data());
   if (!fits(index)) return {};
   const Value older = read.count == 0 ? nil : Value(history_.list_of(read).back());
-  const std::uint32_t next = places_[order.places + read.count].next;
+  const std::uint32_t next = positions_[order.positions + read.count].next;
   if (next != order.length) {
-    if (places_[order.places + next].writer != to) return {};
+    if (positions_[order.positions + next].writer != to) return {};
     return {read.key(), older, Value(longest(read.key())[next]), true};
   }
   for (const MicroOperation& operation : history_.operations_of(to)) {
     if (operation.function() != Function::append || operation.key() != read.key()) continue;
-    if (std::as_const(writes_).find(read.key(), operation.value())->place == 0) {
+    if (std::as_const(writes_).find(read.key(), operation.value())->position == 0) {
       return {read.key(), older, operation.value(), true};
     }
   }

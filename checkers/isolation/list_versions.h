@@ -50,7 +50,7 @@ class ListVersions {
 
  private:
   // A position in the longest list of a key. Each key has one extra entry for the end of the list.
-  struct Place {
+  struct Position {
     std::uint32_t writer = no_transaction;
     /// The first position at or after this one that is a version, meaning that its writer took
     /// effect and its element is not a duplicate.
@@ -61,7 +61,7 @@ class ListVersions {
     std::uint32_t length = 0;
     std::uint32_t duplicate = no_operation;  // The position of the first repeated element.
     std::uint32_t misfit = no_operation;  // The first read that is incompatible with the longest list.
-    std::size_t places = 0;  // The index of the key's first entry in places_.
+    std::size_t positions = 0;  // The index of the key's first entry in positions_.
   };
   struct Garbage {
     std::uint32_t key;
@@ -90,7 +90,7 @@ class ListVersions {
   WriteIndex& writes_;
   Effective effective_;
   std::vector<Order> orders_;  // The version order of each key.
-  std::vector<Place> places_;
+  std::vector<Position> positions_;
   std::vector<bool> misfit_;  // Whether each operation is an incompatible read.
   std::vector<Garbage> garbage_;  // The first read of each (key, value) pair that was never written.
   std::vector<Garbage> aborted_;  // The values that were read although their transactions failed.

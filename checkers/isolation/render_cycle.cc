@@ -55,7 +55,7 @@ bool returned(const TransactionHistory& history, const MicroOperation& read, Val
 // Returns the operation of `transaction` that wrote or read this version of the key. If there is
 // none, returns the first write or read of the key. This happens, for example, when a read list
 // ends with the transaction's own appends.
-std::optional<std::size_t> place_of_access(const TransactionHistory& history, std::uint32_t transaction, bool writes, Key key,
+std::optional<std::size_t> index_of_access(const TransactionHistory& history, std::uint32_t transaction, bool writes, Key key,
                                            std::optional<Value> version) {
   const auto operations = history.operations_of(transaction);
   std::optional<std::size_t> first;
@@ -74,10 +74,10 @@ std::optional<std::size_t> end_of_edge(const TransactionHistory& history, const 
   if (step.transaction == initial_state) return std::nullopt;
   const Value version = is_source ? step.value : step.newer;
   switch (step.dependency) {
-    case Dependency::ww: return place_of_access(history, transaction, true, step.key, version);
-    case Dependency::wr: return place_of_access(history, transaction, is_source, step.key, step.value);
-    case Dependency::rw: return place_of_access(history, transaction, !is_source, step.key, version);
-    case Dependency::commit: return place_of_access(history, transaction, true, step.key, std::nullopt);
+    case Dependency::ww: return index_of_access(history, transaction, true, step.key, version);
+    case Dependency::wr: return index_of_access(history, transaction, is_source, step.key, step.value);
+    case Dependency::rw: return index_of_access(history, transaction, !is_source, step.key, version);
+    case Dependency::commit: return index_of_access(history, transaction, true, step.key, std::nullopt);
     case Dependency::process:
     case Dependency::realtime: break;
   }
@@ -99,7 +99,7 @@ std::vector<checkers::CycleNode> cycle_nodes(const TransactionHistory& history, 
     node.entered_at = end_of_edge(history, cycle.steps[(i + length - 1) % length], step.transaction, false);
     node.left_at = end_of_edge(history, step, step.transaction, true);
     const auto operations = history.operations_of(step.transaction);
-    list_operations(node, operations.size(), [&](std::size_t place) { return operation_text(history, operations[place]); });
+    list_operations(node, operations.size(), [&](std::size_t index) { return operation_text(history, operations[index]); });
     return node;
   });
 }

@@ -221,24 +221,24 @@ class VisibilityCheck {
 
 }  // namespace
 
-VisibilityAnswer check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
+VisibilityOutcome check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                                   const VisibilityQuestion& question, FindingList& found, std::vector<Cycle>& cycles) {
   VisibilityCheck check(history, writes, reads, question, found, cycles);
   const auto finds = [&](std::string_view name, Axiom axiom, bool sessions) {
     return proscribes(question.level, name) && !check.stopped() && check.check(axiom, sessions, name) &&
            !found.is_tolerated(name);
   };
-  const auto answer = [&] { return check.stopped() ? VisibilityAnswer::out_of_budget : VisibilityAnswer::decided; };
-  if (!question.versions_known && finds(anomaly::read_committed_cycle, Axiom::committed, false)) return answer();
-  if (finds(anomaly::read_atomic_cycle, Axiom::atomic, false)) return answer();
+  const auto result = [&] { return check.stopped() ? VisibilityOutcome::out_of_budget : VisibilityOutcome::decided; };
+  if (!question.versions_known && finds(anomaly::read_committed_cycle, Axiom::committed, false)) return result();
+  if (finds(anomaly::read_atomic_cycle, Axiom::atomic, false)) return result();
   if (proscribes(question.level, anomaly::causal_cycle)) {
-    if (!check.can_check_causal()) return VisibilityAnswer::too_many_sessions;
+    if (!check.can_check_causal()) return VisibilityOutcome::too_many_sessions;
     finds(anomaly::causal_cycle, Axiom::causal, true);
-    return answer();
+    return result();
   }
-  if (!question.versions_known && finds(anomaly::read_committed_cycle_process, Axiom::committed, true)) return answer();
+  if (!question.versions_known && finds(anomaly::read_committed_cycle_process, Axiom::committed, true)) return result();
   finds(anomaly::read_atomic_cycle_process, Axiom::atomic, true);
-  return answer();
+  return result();
 }
 
 std::vector<Touch> appends_by_transaction(const TransactionHistory& history, const Effective& effective) {

@@ -40,12 +40,12 @@ struct VisibilityQuestion {
 
 /// `too_many_sessions`: the causal check would cost too much, as it takes transactions times
 /// sessions steps.
-enum class VisibilityAnswer : std::uint8_t { decided, too_many_sessions, out_of_budget };
+enum class VisibilityOutcome : std::uint8_t { decided, too_many_sessions, out_of_budget };
 
 /// Reports read-committed-cycle, read-atomic-cycle or causal-cycle, as far as the level requires,
 /// and adds their cycles to `cycles`. A name ends in -process if only session order closes the
 /// cycle. If the versions are known, read-committed-cycle is not checked.
-VisibilityAnswer check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
+VisibilityOutcome check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
                                   const VisibilityQuestion& question, checkers::FindingList& found, std::vector<Cycle>& cycles);
 
 /// Returns the writes of transactions over lists, in the format of `RegisterReads::touches`.

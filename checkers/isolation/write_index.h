@@ -24,7 +24,7 @@ struct Write {
   std::uint32_t transaction_and_final = 0;
   /// For an append, its position in the longest list read, plus one, or 0 if that list does not
   /// contain it. The field is otherwise free for other uses.
-  std::uint32_t place = 0;
+  std::uint32_t position = 0;
 
   std::uint32_t transaction() const { return transaction_and_final >> 1; }
   /// Whether it is its transaction's last write of the key: the version that the transaction installs.

@@ -75,18 +75,18 @@ class Checker {
   // Checks items by refining and then searching. Every check refines again, because a part of a
   // history can imply something different about an indefinite operation than the whole history
   // does.
-  struct SearchJudge final : Judge {
-    SearchJudge(const Checker& checker, std::span<const Item> items)
+  struct SearchChecker final : OrderChecker {
+    SearchChecker(const Checker& checker, std::span<const Item> items)
         : owner(checker), transitions(checker.model_, checker.operations_, items) {}
 
-    SearchAnswer judge(std::span<const ShrinkItem> all, Budget& budget) override {
+    SearchOutcome check(std::span<const ShrinkItem> all, Budget& budget) override {
       std::vector<Item> plain;
       plain.reserve(all.size());
       for (const ShrinkItem& item : all) plain.push_back(item.item);
-      return judge(plain, budget);
+      return check(plain, budget);
     }
 
-    SearchAnswer judge(std::span<const Item> all, Budget& budget) {
+    SearchOutcome check(std::span<const Item> all, Budget& budget) {
       const std::vector<Item> items = owner.refined(all);
       bool decided = false;
       if constexpr (Decidable<M>) {
@@ -100,27 +100,27 @@ class Checker {
 
       wanted.clear();
       for (const Item& item : items) wanted.push_back(transitions.operation(item));
-      Budget for_the_story(owner.options_, steps_for_the_story);
-      SearchAnswer answer = search(wanted, transitions, decided ? for_the_story : budget);
-      if (decided && answer.outcome == Outcome::unknown) answer = {.outcome = Outcome::invalid};
-      if (items.size() < all.size()) number_as(all, items, answer);
-      return answer;
+      Budget for_the_explanation(owner.options_, steps_for_the_explanation);
+      SearchOutcome result = search(wanted, transitions, decided ? for_the_explanation : budget);
+      if (decided && result.outcome == Outcome::unknown) result = {.outcome = Outcome::invalid};
+      if (items.size() < all.size()) number_as(all, items, result);
+      return result;
     }
 
-    // Converts the indices in `answer` from `items` to `all`. `items` is a subset of `all`, in the
+    // Converts the indices in `result` from `items` to `all`. `items` is a subset of `all`, in the
     // same order.
-    static void number_as(std::span<const Item> all, std::span<const Item> items, SearchAnswer& answer) {
-      std::vector<std::uint32_t> place;
+    static void number_as(std::span<const Item> all, std::span<const Item> items, SearchOutcome& result) {
+      std::vector<std::uint32_t> index;
       for (std::uint32_t i = 0; i < all.size(); ++i) {
-        if (place.size() < items.size() && all[i].index == items[place.size()].index) place.push_back(i);
+        if (index.size() < items.size() && all[i].index == items[index.size()].index) index.push_back(i);
       }
-      for (std::uint32_t& i : answer.order) i = place[i];
-      if (answer.stuck != no_event) answer.stuck = place[answer.stuck];
+      for (std::uint32_t& i : result.order) i = index[i];
+      if (result.stuck != no_event) result.stuck = index[result.stuck];
     }
 
     // The step limit for finding out how operations contradict each other, when it is already known
     // that they do.
-    static constexpr std::uint64_t steps_for_the_story = 20'000;
+    static constexpr std::uint64_t steps_for_the_explanation = 20'000;
 
     const Checker& owner;
     Transitions<M> transitions;
@@ -212,35 +212,35 @@ class Checker {
 
   bool search_object(std::span<const Item> items) {
     result_.algorithm = "search";
-    SearchJudge judge(*this, items);
-    SearchAnswer answer = judge.judge(items, budget_);
-    result_.configurations += answer.configurations;
+    SearchChecker checker(*this, items);
+    SearchOutcome result = checker.check(items, budget_);
+    result_.configurations += result.configurations;
 
-    if (answer.outcome == Outcome::invalid) {
+    if (result.outcome == Outcome::invalid) {
       result_.linearization.clear();
-      keep_order(items, answer);
-      result_.stuck = items[answer.stuck].index;
-      fail(shrink_items(items), std::move(answer), judge);
-    } else if (answer.outcome == Outcome::unknown) {
+      keep_order(items, result);
+      result_.stuck = items[result.stuck].index;
+      fail(shrink_items(items), std::move(result), checker);
+    } else if (result.outcome == Outcome::unknown) {
       if (budget_.share_is_up()) return false;
-      if (result_.outcome == Outcome::valid) give_up(items, answer);
+      if (result_.outcome == Outcome::valid) give_up(items, result);
     } else if (result_.outcome == Outcome::valid) {
-      keep_order(items, answer);
+      keep_order(items, result);
     }
     return true;
   }
 
-  void keep_order(std::span<const Item> items, const SearchAnswer& answer) {
-    for (const std::uint32_t i : answer.order) result_.linearization.push_back(items[i].index);
+  void keep_order(std::span<const Item> items, const SearchOutcome& result) {
+    for (const std::uint32_t i : result.order) result_.linearization.push_back(items[i].index);
   }
 
-  void give_up(std::span<const Item> items, const SearchAnswer& answer) {
+  void give_up(std::span<const Item> items, const SearchOutcome& result) {
     result_.outcome = Outcome::unknown;
     result_.reason = budget_.reason();
     result_.object = object_of(items);
-    result_.stuck = items[answer.stuck].index;
+    result_.stuck = items[result.stuck].index;
     result_.linearization.clear();
-    keep_order(items, answer);
+    keep_order(items, result);
   }
 
   // A fast path finds the operations that contradict each other, and the search then explains the
@@ -251,15 +251,15 @@ class Checker {
     std::vector<Item> few;
     std::copy_if(items.begin(), items.end(), std::back_inserter(few), [&](const Item& item) { return suspected[item.index]; });
 
-    SearchJudge judge(*this, items);
+    SearchChecker checker(*this, items);
     Budget budget(options_, options_.witness_steps);
-    SearchAnswer answer = judge.judge(few, budget);
+    SearchOutcome result = checker.check(few, budget);
     /// the budget ran out before an explanation was found
-    if (answer.outcome != Outcome::invalid) answer = {.outcome = Outcome::invalid};
+    if (result.outcome != Outcome::invalid) result = {.outcome = Outcome::invalid};
 
     result_.linearization.clear();
-    if (answer.stuck != no_event) result_.stuck = few[answer.stuck].index;
-    fail(shrink_items(few), std::move(answer), judge);
+    if (result.stuck != no_event) result_.stuck = few[result.stuck].index;
+    fail(shrink_items(few), std::move(result), checker);
   }
 
   std::vector<ShrinkItem> shrink_items(std::span<const Item> items) const {
@@ -299,20 +299,20 @@ class Checker {
     assign_components(items, std::move(touched));
   }
 
-  void fail(std::vector<ShrinkItem> items, SearchAnswer answer, Judge& judge) {
+  void fail(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker) {
     result_.outcome = Outcome::invalid;
     result_.reason.clear();
     Budget budget(options_, options_.witness_steps);
-    const Shrunk shrunk = shrink(std::move(items), std::move(answer), judge, budget);
+    const Shrunk shrunk = shrink(std::move(items), std::move(result), checker, budget);
     result_.minimal = shrunk.minimal;
     for (const ShrinkItem& item : shrunk.items) add_to_witness(item.item);
 
-    std::uint32_t place = 0;
-    for (const std::uint32_t i : shrunk.answer.order) {
+    std::uint32_t index = 0;
+    for (const std::uint32_t i : shrunk.result.order) {
       result_.witness[i].placed = true;
-      result_.witness[i].place = place++;
+      result_.witness[i].position = index++;
     }
-    if (shrunk.answer.stuck != no_event) result_.witness[shrunk.answer.stuck].stuck = true;
+    if (shrunk.result.stuck != no_event) result_.witness[shrunk.result.stuck].stuck = true;
 
     result_.object = object_of(std::span(&shrunk.items.front().item, 1));
     explain(result_);

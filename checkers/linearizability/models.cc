@@ -59,7 +59,7 @@ namespace {
 
 using Registers = MultiRegister::State;
 
-auto place_of(Registers& registers, Key key) {
+auto position_of(Registers& registers, Key key) {
   return std::lower_bound(registers.begin(), registers.end(), key,
                           [](const auto& entry, Key wanted) { return entry.first < wanted; });
 }
@@ -75,16 +75,16 @@ std::optional<Registers> MultiRegister::apply(const Registers& state, const Mult
   Registers registers = state;
   for (std::size_t i = 0; i < input.accesses.size(); ++i) {
     const MultiRegisterInput::Access& access = input.accesses[i];
-    const auto place = place_of(registers, access.key);
-    const bool present = place != registers.end() && place->first == access.key;
+    const auto position = position_of(registers, access.key);
+    const bool present = position != registers.end() && position->first == access.key;
     if (!access.write) {
-      if (output != nullptr && output->values[i] != (present ? place->second : start.of(access.key))) return std::nullopt;
+      if (output != nullptr && output->values[i] != (present ? position->second : start.of(access.key))) return std::nullopt;
     } else if (access.value == start.of(access.key)) {
-      if (present) registers.erase(place);
+      if (present) registers.erase(position);
     } else if (present) {
-      place->second = access.value;
+      position->second = access.value;
     } else {
-      registers.insert(place, {access.key, access.value});
+      registers.insert(position, {access.key, access.value});
     }
   }
   return registers;
@@ -239,17 +239,17 @@ std::optional<Set::State> Set::apply(const State& state, const SetInput& input, 
     return elements == state ? std::optional(state) : std::nullopt;
   }
 
-  const auto place = std::lower_bound(state.begin(), state.end(), input.element);
-  const bool present = place != state.end() && *place == input.element;
-  const bool answer = input.kind == SetInput::Kind::add ? !present : present;
-  if (output != nullptr && output->answer != SetOutput::Answer::not_told &&
-      (output->answer == SetOutput::Answer::yes) != answer) {
+  const auto iterator = std::lower_bound(state.begin(), state.end(), input.element);
+  const bool present = iterator != state.end() && *iterator == input.element;
+  const bool result = input.kind == SetInput::Kind::add ? !present : present;
+  if (output != nullptr && output->result != SetOutput::Reply::not_told &&
+      (output->result == SetOutput::Reply::yes) != result) {
     return std::nullopt;
   }
-  if (!answer || input.kind == SetInput::Kind::contains) return state;
+  if (!result || input.kind == SetInput::Kind::contains) return state;
 
   State next = state;
-  const auto at = next.begin() + (place - state.begin());
+  const auto at = next.begin() + (iterator - state.begin());
   if (input.kind == SetInput::Kind::add) {
     next.insert(at, input.element);
   } else {
@@ -262,7 +262,7 @@ std::uint64_t Set::hash(const State& state) const { return mixed_all(state); }
 
 bool Set::observes(const SetInput& input, const SetOutput* output) const {
   const bool changes = input.kind == SetInput::Kind::add || input.kind == SetInput::Kind::remove;
-  return !changes || (output != nullptr && output->answer == SetOutput::Answer::no);
+  return !changes || (output != nullptr && output->result == SetOutput::Reply::no);
 }
 
 std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations) const {
@@ -308,7 +308,7 @@ bool Set::settles(const SetOperation& operation) const { return always_possible(
 
 bool Set::always_possible(const SetOperation& operation) const {
   const bool changes = operation.input.kind == SetInput::Kind::add || operation.input.kind == SetInput::Kind::remove;
-  return changes && (!operation.ok() || operation.output.answer == SetOutput::Answer::not_told);
+  return changes && (!operation.ok() || operation.output.result == SetOutput::Reply::not_told);
 }
 
 std::size_t Set::bytes(const State& state) const { return state.capacity() * sizeof(Value); }
@@ -318,7 +318,7 @@ std::uint64_t Set::hash_input(const SetInput& input) const {
 }
 
 std::uint64_t Set::hash_output(const SetOutput& output) const {
-  return mixed(static_cast<int>(output.answer), static_cast<std::int64_t>(mixed_all(output.elements)));
+  return mixed(static_cast<int>(output.result), static_cast<std::int64_t>(mixed_all(output.elements)));
 }
 
 Sentence Set::describe(const SetInput& input, const SetOutput* output) const {
@@ -326,8 +326,8 @@ Sentence Set::describe(const SetInput& input, const SetOutput* output) const {
   const std::string_view name = names[static_cast<std::size_t>(input.kind)];
   if (input.kind == SetInput::Kind::read) return say("read -> {}", output == nullptr ? "?" : values_text(output->elements));
   Sentence text = say("{} {}", name, value_text(input.element));
-  if (output != nullptr && output->answer != SetOutput::Answer::not_told) {
-    text += output->answer == SetOutput::Answer::yes ? " -> yes" : " -> no";
+  if (output != nullptr && output->result != SetOutput::Reply::not_told) {
+    text += output->result == SetOutput::Reply::yes ? " -> yes" : " -> no";
   }
   return text;
 }

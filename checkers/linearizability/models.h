@@ -195,8 +195,8 @@ struct SetInput {
   bool operator==(const SetInput&) const = default;
 };
 struct SetOutput {
-  enum class Answer : std::uint8_t { not_told, no, yes };
-  Answer answer = Answer::not_told;  // Whether an add or remove changed the set, or whether `contains` found the element.
+  enum class Reply : std::uint8_t { not_told, no, yes };
+  Reply result = Reply::not_told;  // Whether an add or remove changed the set, or whether `contains` found the element.
   std::vector<Value> elements{};  // The result of a read, in any order.
   bool operator==(const SetOutput&) const = default;
 };

@@ -16,7 +16,7 @@ std::string name_of(const WitnessOperation& operation) {
 const WitnessOperation* last_placed(const Result& result) {
   const WitnessOperation* last = nullptr;
   for (const WitnessOperation& operation : result.witness) {
-    if (operation.placed && (last == nullptr || operation.place > last->place)) last = &operation;
+    if (operation.placed && (last == nullptr || operation.position > last->position)) last = &operation;
   }
   return last;
 }
@@ -86,7 +86,7 @@ std::string witness_text(const Result& result, std::size_t lines_max) {
     const WitnessOperation& operation = result.witness[i];
     const std::string end = operation.indefinite ? "never ended" : fmt::format("event {}", operation.completion_index);
     text += fmt::format("{} event {:>6} to {:<12} {}{}\n", operation.stuck ? '>' : ' ', operation.invoke_index, end,
-                        name_of(operation), operation.placed ? fmt::format("  [{}]", operation.place + 1) : "");
+                        name_of(operation), operation.placed ? fmt::format("  [{}]", operation.position + 1) : "");
   }
   return text;
 }

@@ -37,8 +37,8 @@ struct WitnessOperation {
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = no_event;  // This is no_event for an indefinite operation.
   bool indefinite = false;
-  bool placed = false;  // Whether the operation is in the longest order found. If so, `place` is its zero-based index.
-  std::uint32_t place = 0;
+  bool placed = false;  // Whether the operation is in the longest order found. If so, `position` is its zero-based index.
+  std::uint32_t position = 0;
   bool stuck = false;  // Whether this is the operation that cannot be ordered.
   std::string text;  // A description such as "write 3" or "read -> 4".
 };

@@ -162,17 +162,17 @@ class Search {
     visited_ = Visited(slots_.size());
   }
 
-  SearchAnswer run() && {
-    SearchAnswer answer;
-    answer.outcome = explore();
-    if (answer.outcome != checkers::Verdict::Outcome::valid) {
-      answer.stuck = completions_[best_reach_];
-      answer.order = order_of(best_trail_);
+  SearchOutcome run() && {
+    SearchOutcome result;
+    result.outcome = explore();
+    if (result.outcome != checkers::Verdict::Outcome::valid) {
+      result.stuck = completions_[best_reach_];
+      result.order = order_of(best_trail_);
     } else {
-      answer.order = order_of(trail_);
+      result.order = order_of(trail_);
     }
-    answer.configurations = visited_.size();
-    return answer;
+    result.configurations = visited_.size();
+    return result;
   }
 
  private:
@@ -505,7 +505,7 @@ class Search {
 
 }  // namespace
 
-SearchAnswer search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget) {
+SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget) {
   return Search(operations, stepper, budget).run();
 }
 

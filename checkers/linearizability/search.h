@@ -93,7 +93,7 @@ class Budget {
   std::string reason_;
 };
 
-struct SearchAnswer {
+struct SearchOutcome {
   checkers::Verdict::Outcome outcome = checkers::Verdict::Outcome::valid;
   /// An order, as indices into the given operations. If the outcome is valid, it has all operations
   /// that must happen. Otherwise it is the longest order found, meaning the one that passes the
@@ -104,6 +104,6 @@ struct SearchAnswer {
 };
 
 /// Requires: `operations` are sorted by invocation; an observing one is not optional.
-SearchAnswer search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget);
+SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget);
 
 }  // namespace faultline::linearizability

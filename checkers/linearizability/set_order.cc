@@ -37,7 +37,7 @@ class GrowingSet {
     std::uint32_t add;  // The item index of the add.
     std::uint32_t rank;  // The rank of the first read that contains the element.
   };
-  struct Place {
+  struct Rank {
     std::uint32_t rank;
     bool read;
     std::uint32_t invoke;
@@ -61,7 +61,7 @@ class GrowingSet {
         continue;
       }
       const bool plain =
-          operation.input.kind == SetInput::Kind::add && (!operation.ok() || operation.output.answer != SetOutput::Answer::no);
+          operation.input.kind == SetInput::Kind::add && (!operation.ok() || operation.output.result != SetOutput::Reply::no);
       if (!plain || row_of(operation.input.element) != checkers::no_row) return false;
       elements_.push_back({operation.input.element, i, unseen});
       index_.insert(mixed(operation.input.element), static_cast<std::uint32_t>(elements_.size() - 1),
@@ -106,7 +106,7 @@ class GrowingSet {
       }
 
       ranked += added;
-      places_.push_back({rank, true, items_[read].invoke, read});
+      positions_.push_back({rank, true, items_[read].invoke, read});
       first_read_.resize(rank + 1, read);
     }
     return true;
@@ -115,27 +115,27 @@ class GrowingSet {
   bool sweep() {
     for (const Element& element : elements_) {
       const Item& add = items_[element.add];
-      if (element.rank != unseen || !add.optional()) places_.push_back({element.rank, false, add.invoke, element.add});
+      if (element.rank != unseen || !add.optional()) positions_.push_back({element.rank, false, add.invoke, element.add});
     }
-    std::sort(places_.begin(), places_.end(), [](const Place& a, const Place& b) { return a.key() < b.key(); });
-    const Place* latest = nullptr;
-    for (const Place& place : places_) {
-      if (latest == nullptr || place.invoke > latest->invoke) latest = &place;
-      if (latest->invoke > items_[place.item].completion) {
+    std::sort(positions_.begin(), positions_.end(), [](const Rank& a, const Rank& b) { return a.key() < b.key(); });
+    const Rank* latest = nullptr;
+    for (const Rank& position : positions_) {
+      if (latest == nullptr || position.invoke > latest->invoke) latest = &position;
+      if (latest->invoke > items_[position.item].completion) {
         suspect(*latest);
-        suspect(place);
+        suspect(position);
         return false;
       }
     }
     return true;
   }
 
-  void suspect(const Place& place) {
-    decision_.suspects.push_back(place.item);
-    if (place.read) {
-      suspect_read(place.item);
-    } else if (place.rank != unseen) {
-      suspect_read(first_read_[place.rank]);
+  void suspect(const Rank& position) {
+    decision_.suspects.push_back(position.item);
+    if (position.read) {
+      suspect_read(position.item);
+    } else if (position.rank != unseen) {
+      suspect_read(first_read_[position.rank]);
     }
   }
 
@@ -154,7 +154,7 @@ class GrowingSet {
   checkers::FlatIndex index_;
   std::vector<std::uint32_t> reads_;  // The reads, sorted by size.
   std::vector<std::uint32_t> first_read_;  // The first read of each rank.
-  std::vector<Place> places_;
+  std::vector<Rank> positions_;
   Decision decision_{.algorithm = "set order"};
 };
 

@@ -20,8 +20,8 @@ struct Unit {
 
 class Shrinker {
  public:
-  Shrinker(std::vector<ShrinkItem> items, SearchAnswer answer, Judge& judge, Budget& budget)
-      : judge_(judge), budget_(budget), best_{std::move(items), std::move(answer), false} {}
+  Shrinker(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget)
+      : checker_(checker), budget_(budget), best_{std::move(items), std::move(result), false} {}
 
   Shrunk run() && {
     cut_after_stuck();
@@ -74,8 +74,8 @@ class Shrinker {
 
   // Operations that began after the stuck operation had ended cannot affect it.
   void cut_after_stuck() {
-    if (best_.answer.stuck == no_event) return;
-    const std::uint32_t end = best_.items[best_.answer.stuck].item.completion;
+    if (best_.result.stuck == no_event) return;
+    const std::uint32_t end = best_.items[best_.result.stuck].item.completion;
     std::vector<ShrinkItem> kept;
     for (const ShrinkItem& item : best_.items) {
       if (item.item.invoke < end) kept.push_back(item);
@@ -154,15 +154,15 @@ class Shrinker {
   }
 
   bool try_instead(std::vector<ShrinkItem> items) {
-    SearchAnswer answer = judge_.judge(items, budget_);
+    SearchOutcome result = checker_.check(items, budget_);
     affordable_ = budget_.reason().empty();
-    if (answer.outcome != Outcome::invalid) return false;
+    if (result.outcome != Outcome::invalid) return false;
     best_.items = std::move(items);
-    best_.answer = std::move(answer);
+    best_.result = std::move(result);
     return true;
   }
 
-  Judge& judge_;
+  OrderChecker& checker_;
   Budget& budget_;
   Shrunk best_;
   bool affordable_ = true;
@@ -188,8 +188,8 @@ std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> it
   return kept;
 }
 
-Shrunk shrink(std::vector<ShrinkItem> items, SearchAnswer answer, Judge& judge, Budget& budget) {
-  return Shrinker(std::move(items), std::move(answer), judge, budget).run();
+Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget) {
+  return Shrinker(std::move(items), std::move(result), checker, budget).run();
 }
 
 void assign_components(std::span<ShrinkItem> items, std::vector<std::pair<std::int64_t, std::uint32_t>> touched) {

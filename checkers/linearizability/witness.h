@@ -41,23 +41,23 @@ struct ShrinkItem {
 std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items, std::size_t at);
 
 /// Checks whether some operations can be ordered.
-class Judge {
+class OrderChecker {
  public:
-  virtual ~Judge() = default;
+  virtual ~OrderChecker() = default;
   /// Requires: `items` are sorted by invocation. The numbers in the result are indices into
   /// `items`.
-  virtual SearchAnswer judge(std::span<const ShrinkItem> items, Budget& budget) = 0;
+  virtual SearchOutcome check(std::span<const ShrinkItem> items, Budget& budget) = 0;
 };
 
 struct Shrunk {
   std::vector<ShrinkItem> items;  // The items, sorted by invocation.
-  SearchAnswer answer;  // The search result for `items`, which is always invalid.
+  SearchOutcome result;  // The search result for `items`, which is always invalid.
   /// whether it was proven, within the budget, that nothing more can be removed
   bool minimal = false;
 };
 
-/// Requires: `items` are sorted by invocation, and `answer` is their search result and is invalid.
-Shrunk shrink(std::vector<ShrinkItem> items, SearchAnswer answer, Judge& judge, Budget& budget);
+/// Requires: `items` are sorted by invocation, and `result` is their search result and is invalid.
+Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget);
 
 /// Puts operations in the same component if they share a value, directly or through other
 /// operations. Each entry of `touched` pairs a value with an index into `items`. An item without an

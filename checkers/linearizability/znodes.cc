@@ -43,17 +43,17 @@ std::vector<std::string> children_of(const Tree& tree, std::string_view path) {
 // Applies the request to `tree`, and returns the response that a server without concurrent requests
 // would give.
 ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
-  ZnodeOutput answer;
+  ZnodeOutput result;
   if (input.kind == ZnodeInput::Kind::create) {
     const auto parent = find(tree, parent_of(input.path));
     if (parent == tree.end()) return {.error = Error::no_node};
-    answer.path = input.sequential ? fmt::format("{}{:010}", input.path, parent->next_sequence) : input.path;
-    if (find(tree, answer.path) != tree.end()) return {.error = Error::node_exists};
+    result.path = input.sequential ? fmt::format("{}{:010}", input.path, parent->next_sequence) : input.path;
+    if (find(tree, result.path) != tree.end()) return {.error = Error::node_exists};
     ++parent->next_sequence;
-    const auto place =
-        std::lower_bound(tree.begin(), tree.end(), answer.path, [](const Znode& a, const std::string& b) { return a.path < b; });
-    tree.insert(place, Znode{.path = answer.path, .data = input.data});
-    return answer;
+    const auto iterator =
+        std::lower_bound(tree.begin(), tree.end(), result.path, [](const Znode& a, const std::string& b) { return a.path < b; });
+    tree.insert(iterator, Znode{.path = result.path, .data = input.data});
+    return result;
   }
 
   const auto node = find(tree, input.path);
@@ -65,7 +65,7 @@ ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
   if (input.kind == ZnodeInput::Kind::remove) {
     if (!children_of(tree, input.path).empty()) return {.error = Error::not_empty};
     tree.erase(node);
-    return answer;
+    return result;
   }
 
   if (input.kind == ZnodeInput::Kind::set) {
@@ -73,24 +73,24 @@ ZnodeOutput perform(Tree& tree, const ZnodeInput& input) {
     ++node->version;
   }
 
-  answer.version = node->version;
-  answer.data = node->data;
-  if (input.kind == ZnodeInput::Kind::children) answer.names = children_of(tree, input.path);
-  return answer;
+  result.version = node->version;
+  result.data = node->data;
+  if (input.kind == ZnodeInput::Kind::children) result.names = children_of(tree, input.path);
+  return result;
 }
 
-// Returns whether the client's result `told` is consistent with the server's response `answer`.
-bool agrees(const ZnodeInput& input, const ZnodeOutput& told, const ZnodeOutput& answer) {
-  if (told.error != answer.error) return false;
-  if (answer.error != Error::none) return true;
-  if (input.kind == ZnodeInput::Kind::create) return !input.sequential || told.path.empty() || told.path == answer.path;
-  if (input.kind == ZnodeInput::Kind::get && told.data != answer.data) return false;
+// Returns whether the client's result `told` is consistent with the server's response `result`.
+bool agrees(const ZnodeInput& input, const ZnodeOutput& told, const ZnodeOutput& result) {
+  if (told.error != result.error) return false;
+  if (result.error != Error::none) return true;
+  if (input.kind == ZnodeInput::Kind::create) return !input.sequential || told.path.empty() || told.path == result.path;
+  if (input.kind == ZnodeInput::Kind::get && told.data != result.data) return false;
   if (input.kind == ZnodeInput::Kind::children) {
     std::vector<std::string> names = told.names;
     std::sort(names.begin(), names.end());
-    return names == answer.names;
+    return names == result.names;
   }
-  return input.kind == ZnodeInput::Kind::remove || told.version == -1 || told.version == answer.version;
+  return input.kind == ZnodeInput::Kind::remove || told.version == -1 || told.version == result.version;
 }
 
 std::string_view error_text(Error error) {
@@ -104,8 +104,8 @@ Znodes::State Znodes::initial() const { return {Znode{.path = "/"}}; }
 
 std::optional<Znodes::State> Znodes::apply(const State& state, const ZnodeInput& input, const ZnodeOutput* output) const {
   State next = state;
-  const ZnodeOutput answer = perform(next, input);
-  return output == nullptr || agrees(input, *output, answer) ? std::optional(std::move(next)) : std::nullopt;
+  const ZnodeOutput result = perform(next, input);
+  return output == nullptr || agrees(input, *output, result) ? std::optional(std::move(next)) : std::nullopt;
 }
 
 std::uint64_t Znodes::hash(const State& state) const {

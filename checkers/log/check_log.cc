@@ -33,7 +33,7 @@ LogPromises LogPromises::idempotent() {
 
 bool LogPromises::has_member_epochs(const std::string& group) const { return std::ranges::count(member_epoch_groups, group) > 0; }
 
-std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromises& promises) {
+std::vector<std::int64_t> required_offsets(const LogHistory& history, const LogPromises& promises) {
   std::vector<std::int64_t> bounds(history.partitions.size(), 0);
   for (const RetentionPolicy& policy : promises.retention) {
     ENSURE(policy.partition.value() < bounds.size());
@@ -43,9 +43,9 @@ std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromi
   return bounds;
 }
 
-Verdict judge_log(const LogHistory& history, const LogPromises& promises) { return judge_log(history, promises, all_log_rules); }
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises) { return check_run_log(history, promises, all_log_rules); }
 
-Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules) {
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules) {
   const LogModel model = build_log_model(history);
   Verdict verdict;
   verdict.vacuity = measure_vacuity(history, model);
@@ -59,14 +59,14 @@ Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::s
   std::vector<std::string> tolerated = promises.tolerated;
   tolerated.emplace_back(anomaly::lost_beyond_bound);
   FindingList found(tolerated, promises.findings_per_anomaly);
-  const std::vector<std::int64_t> owed_from = owed_offsets(history, promises);
+  const std::vector<std::int64_t> required_from = required_offsets(history, promises);
   std::vector<std::string> doubts;
   std::vector<bool> lost(model.values.size(), false);
-  const LogCheck check{history, model, promises, owed_from, found, doubts, nullptr, &lost};
+  const LogCheck check{history, model, promises, required_from, found, doubts, nullptr, &lost};
 
   for (const LogRule rule : rules) rule(check);
-  verdict.harm = count_harm(check);
-  verdict.harm.by_groups = check_deliveries(check);
+  verdict.impact = count_impact(check);
+  verdict.impact.by_groups = check_deliveries(check);
   if (rules.empty()) return verdict;
 
   if (found.has_failure()) {

@@ -145,7 +145,7 @@ std::vector<std::string> cycles_normal_with_writes();
 ///
 /// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is
 ///          wrong but some rule could not be decided.
-Verdict judge_log(const LogHistory& history, const LogPromises& promises = {});
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises = {});
 
 struct LogCheck;
 /// A function that checks some of the rules (checkers/log/log_rules.h).
@@ -153,6 +153,6 @@ using LogRule = void (*)(const LogCheck& check);
 
 /// Checks `history` against `rules` only. With no rules, it only measures what was tested and the
 /// impact.
-Verdict judge_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
 
 }  // namespace faultline::checkers

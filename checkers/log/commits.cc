@@ -63,7 +63,7 @@ class Commits {
           begin_commit(event.operation, operation, details);
         }
       } else if (operation.kind == OperationKind::offset_fetch && operation.outcome == Outcome::ok && !event.completion) {
-        judge_fetch(event.operation, operation, details.group);
+        check_fetch(event.operation, operation, details.group);
       } else if (operation.outcome == Outcome::ok && event.completion && operation.kind == OperationKind::rebalance) {
         end_rebalance(event.operation, operation, details);
       }
@@ -105,7 +105,7 @@ class Commits {
   // Checks, in a group with member epochs, that a commit does not come from a partition's former
   // owner. A coordinator that accepts such a commit treats two members as owners, or fails to
   // fence.
-  void judge_owner(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
+  void check_owner(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     const auto given = given_.find({details.group, record.partition.value()});
     if (given == given_.end() || given->second.offset <= details.generation) return;
     const std::int32_t process = history_.operations[index].process;
@@ -142,12 +142,12 @@ class Commits {
             .also_about = {{"group", history_.groups[details.group]}}};
       });
     }
-    for (const LogRecord& record : history_.records_of(operation)) judge_commit(index, record, details);
+    for (const LogRecord& record : history_.records_of(operation)) check_commit(index, record, details);
   }
 
-  void judge_commit(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
+  void check_commit(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     if (!is_member(details)) return;
-    judge_owner(index, record, details);
+    check_owner(index, record, details);
     const auto before = highest_.find({record.partition.value(), details.group, details.generation});
     if (before == highest_.end() || before->second.offset <= record.offset) return;
     check_.found.add(anomaly::commit_went_back, [&] {
@@ -186,7 +186,7 @@ class Commits {
 
   // A completed commit is lost if a fetch returns a lower offset, unless a commit of the fetched
   // offset may have come later.
-  void judge_fetch(std::uint32_t index, const LogOperation& fetch, std::uint32_t group) {
+  void check_fetch(std::uint32_t index, const LogOperation& fetch, std::uint32_t group) {
     for (const LogRecord& record : history_.records_of(fetch)) {
       check_.step();
       const auto entry = committed_.find({group, record.partition.value()});

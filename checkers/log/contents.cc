@@ -21,7 +21,7 @@ class Contents {
         history_(check.history),
         promises_(check.promises),
         model_(check.model),
-        owed_from_(check.owed_from),
+        required_from_(check.required_from),
         found_(check.found),
         excused_until_(last_excess(history_, promises_.claims)) {}
 
@@ -33,7 +33,7 @@ class Contents {
     find_duplicates();
     find_bad_reads();
     find_precommitted_reads();
-    return std::move(unjudged_);
+    return std::move(unchecked_);
   }
 
   /// Returns the partitions that the final polls omitted and that have acknowledged but unread
@@ -46,14 +46,14 @@ class Contents {
   // Returns a text such as "value 17 of t-0, acknowledged at offset 5 by op 34 at 1.203000 s".
   Sentence origin(const LogModel::Value& value) const {
     const LogOperation& writer = history_.operations[value.writer];
-    const Sentence place =
+    const Sentence position =
         value.offset_row == no_row ? "" : say(" at offset {}", part::Offset{model_.offsets[value.offset_row].offset});
     if (writer.outcome == Outcome::ok) {
-      return say("value {} of {}, acknowledged{} by {} at {}", part::Value{value.value}, name_of(value.partition), place,
+      return say("value {} of {}, acknowledged{} by {} at {}", part::Value{value.value}, name_of(value.partition), position,
                  part::Operation{value.writer}, part::Instant{writer.completed});
     }
     return say("value {} of {}, sent by {} at {} and known to be{}", part::Value{value.value}, name_of(value.partition),
-               part::Operation{value.writer}, part::Instant{writer.invoked}, place);
+               part::Operation{value.writer}, part::Instant{writer.invoked}, position);
   }
 
   // Returns, for each partition, the row of the value with the highest first index that any ok poll
@@ -86,10 +86,10 @@ class Contents {
     const std::set<std::int32_t> unsure = processes_with_unanswered_polls();
 
     for (const LogModel::Value& value : model_.values) {
-      if (value.writer == no_row || !model_.committed[value.writer] || no_longer_owed(value)) continue;
+      if (value.writer == no_row || !model_.committed[value.writer] || no_longer_required(value)) continue;
       const LogOperation& writer = history_.operations[value.writer];
       const std::uint32_t bound = highest[value.partition];
-      const std::uint32_t last = model_.survey.partitions[value.partition].final_read;
+      const std::uint32_t last = model_.overview.partitions[value.partition].final_read;
 
       // A value that is blocked by an open transaction also blocks the values sent after it.
       const bool is_overtaken = latest_sends[value.partition] > writer.completion_index;
@@ -107,19 +107,19 @@ class Contents {
         const bool precedes_read = writer.completion_index < history_.operations[last].invoke_index;
         if (precedes_read && (is_overtaken || shows(last, value))) report_unseen(value, last);
       } else if (writer.outcome == Outcome::ok) {
-        judge_without_end(value, final_polls);
+        check_without_end(value, final_polls);
       }
     }
 
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
-      const HistorySurvey::Partition& partition = model_.survey.partitions[p];
-      if (partition.acknowledged && partition.final_read == no_row) unjudged_.push_back(name_of(p));
+      const HistoryOverview::Partition& partition = model_.overview.partitions[p];
+      if (partition.acknowledged && partition.final_read == no_row) unchecked_.push_back(name_of(p));
     }
   }
 
   // Checks an acknowledged value that was never read, if no final read states the end of its
   // partition.
-  void judge_without_end(const LogModel::Value& value, const FinalPolls& polls) {
+  void check_without_end(const LogModel::Value& value, const FinalPolls& polls) {
     const auto follows = [&](std::uint32_t poll) {
       return poll != no_row && history_.operations[value.writer].completion_index < history_.operations[poll].invoke_index;
     };
@@ -159,8 +159,8 @@ class Contents {
 
   // Once any records have been deleted, a value with an unknown offset is no longer required
   // either, because it may have been among them.
-  bool no_longer_owed(const LogModel::Value& value) const {
-    const std::int64_t bound = owed_from_[value.partition];
+  bool no_longer_required(const LogModel::Value& value) const {
+    const std::int64_t bound = required_from_[value.partition];
     return bound > 0 && (value.last_index == no_row || model_.at_index(value.partition, value.last_index).offset < bound);
   }
 
@@ -196,7 +196,7 @@ class Contents {
       if (!polls(operation) || operation.outcome != Outcome::ok) continue;
       const RecordRange polled = history_.polled_range(operation);
       for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
-        const std::uint32_t last = model_.survey.partitions[history_.records[r].partition.value()].final_read;
+        const std::uint32_t last = model_.overview.partitions[history_.records[r].partition.value()].final_read;
         if (last != no_row && history_.operations[last].process == operation.process) seen[model_.value_rows[r]] = true;
       }
     }
@@ -321,7 +321,7 @@ class Contents {
   // A record must not be visible before its transaction has committed, not even to that
   // transaction.
   void find_precommitted_reads() {
-    if (model_.survey.count(OperationKind::txn) == 0) return;
+    if (model_.overview.count(OperationKind::txn) == 0) return;
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       if (history_.operations[i].kind != OperationKind::txn) continue;
       const RecordRange polled = history_.polled_range(history_.operations[i]);
@@ -377,10 +377,10 @@ class Contents {
   const LogHistory& history_;
   const LogPromises& promises_;
   const LogModel& model_;
-  const std::vector<std::int64_t>& owed_from_;  // The first required offset of each partition.
+  const std::vector<std::int64_t>& required_from_;  // The first required offset of each partition.
   FindingList& found_;
   const std::optional<Time> excused_until_;
-  std::vector<std::string> unjudged_;
+  std::vector<std::string> unchecked_;
   std::set<std::string> left_out_;
 };
 
@@ -388,16 +388,16 @@ class Contents {
 
 void check_contents(const LogCheck& check) {
   Contents contents(check);
-  const std::vector<std::string> unjudged = contents.run();
+  const std::vector<std::string> unchecked = contents.run();
   if (!contents.left_out().empty()) {
     check.doubts.push_back(
         fmt::format("no final read polled partition {}, so it is unknown whether its unread records are there",
                     fmt::join(contents.left_out(), ", ")));
   }
-  if (!check.promises.require_final_reads || unjudged.empty()) return;
+  if (!check.promises.require_final_reads || unchecked.empty()) return;
   check.doubts.push_back(
       fmt::format("no final read reached a stated end of {}, so it is unknown whether acknowledged records are left",
-                  fmt::join(unjudged, ", ")));
+                  fmt::join(unchecked, ", ")));
 }
 
 }  // namespace faultline::checkers

@@ -46,7 +46,7 @@ class Deliveries {
   Loss count_lost() const {
     Loss loss;
     for (std::uint32_t p = 0; p < commits_.size(); ++p) {
-      const std::uint32_t read = check_.model.survey.partitions[p].final_read;
+      const std::uint32_t read = check_.model.overview.partitions[p].final_read;
       if (read == no_row || commits_[p].empty()) continue;
       for (auto [r, end] = history_.polled_range(history_.operations[read]); r < end; ++r) {
         const LogRecord& record = history_.records[r];

@@ -21,7 +21,7 @@ struct Sent {
   std::uint32_t record = 0;
 
   auto stream() const { return std::tie(process, partition, key); }
-  auto place() const { return std::tie(process, partition, key, operation, record); }
+  auto sort_key() const { return std::tie(process, partition, key, operation, record); }
 };
 
 }  // namespace
@@ -41,7 +41,7 @@ void find_reordered_keys(const LogCheck& check) {
       all.push_back({history.operations[i].process, history.records[r].partition.value(), key, i, row, r});
     }
   }
-  std::sort(all.begin(), all.end(), [](const Sent& a, const Sent& b) { return a.place() < b.place(); });
+  std::sort(all.begin(), all.end(), [](const Sent& a, const Sent& b) { return a.sort_key() < b.sort_key(); });
 
   for (std::size_t i = 1; i < all.size(); ++i) {
     const Sent& before = all[i - 1];

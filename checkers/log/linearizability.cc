@@ -50,7 +50,7 @@ class ReadTable {
     std::vector<std::uint32_t> slots;
     std::vector<ExactRead> reads;
     first_.assign(model.by_index.size() + history.partitions.size() + 1, 0);
-    for (const std::uint32_t i : model.survey.exact_reads) {
+    for (const std::uint32_t i : model.overview.exact_reads) {
       const LogOperation& operation = history.operations[i];
       const std::uint32_t slot = slot_of(operation.end_partition.value(), operation.end_offset);
       slots.push_back(slot);
@@ -123,7 +123,7 @@ class Sweep {
     find_main_copies();
     if (rules_.atomic_batches) find_batches();
     if (!obstacle_.empty()) return obstacle_;
-    for (const LogModel::Conflict& conflict : model_.conflicts) judge_conflict(conflict);
+    for (const LogModel::Conflict& conflict : model_.conflicts) check_conflict(conflict);
     const ReadTable reads(history_, model_);
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) check_partition(p, reads);
     return obstacle_;
@@ -133,7 +133,7 @@ class Sweep {
   // Looks for anything that makes a verdict impossible, and collects the indefinite appends that
   // were never seen.
   void find_obstacle() {
-    if (model_.survey.count(OperationKind::txn) > 0) {
+    if (model_.overview.count(OperationKind::txn) > 0) {
       const auto first = std::find_if(history_.operations.begin(), history_.operations.end(),
                                       [](const LogOperation& operation) { return operation.kind == OperationKind::txn; });
       obstacle_ = fmt::format("op {} is a transaction: its records are appended at one moment and become visible at another",
@@ -162,7 +162,7 @@ class Sweep {
       if (operation.kind != OperationKind::send || operation.record_count < 2 || operation.outcome == Outcome::fail) continue;
       for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count;) {
         const std::uint32_t end = end_of_batch(r, operation);
-        if (end - r > 1) judge_batch(i, r, end);
+        if (end - r > 1) check_batch(i, r, end);
         r = end;
       }
     }
@@ -177,7 +177,7 @@ class Sweep {
     return record;
   }
 
-  void judge_batch(std::uint32_t operation, std::uint32_t begin, std::uint32_t end) {
+  void check_batch(std::uint32_t operation, std::uint32_t begin, std::uint32_t end) {
     const std::uint32_t p = history_.records[begin].partition.value();
     std::uint32_t known = 0;
     for (std::uint32_t r = begin; r < end; ++r) known += offset_row_of(r) != no_row ? 1 : 0;
@@ -237,7 +237,7 @@ class Sweep {
     }
   }
 
-  void judge_conflict(const LogModel::Conflict& conflict) {
+  void check_conflict(const LogModel::Conflict& conflict) {
     const LogModel::Offset& offset = model_.offsets[conflict.offset_row];
     const LogModel::Value& value = model_.values[conflict.value_row];
     if (conflict.value_row != offset.value_row) {

@@ -180,19 +180,19 @@ class Cycles {
                    .dependency = std::string(to_string(static_cast<transactions::Dependency>(edge.edge))),
                    .because = to_text(say("{} {}", part::Operation{edge.transaction}, leaving.sentence), history_.names)};
     const std::span<const LogRecord> records = history_.records_of(operation);
-    list_operations(node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t place) {
-      if (place == records.size())
+    list_operations(node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t index) {
+      if (index == records.size())
         return fmt::format("end({}) -> {}", history_.partition_name(operation.end_partition), operation.end_offset);
-      const std::string_view partition = history_.partition_name(records[place].partition);
-      const std::string value = history_.names.value(records[place].value);
-      return place < history_.sent_by(operation).size() ? fmt::format("send({}, {})", partition, value)
+      const std::string_view partition = history_.partition_name(records[index].partition);
+      const std::string value = history_.names.value(records[index].value);
+      return index < history_.sent_by(operation).size() ? fmt::format("send({}, {})", partition, value)
                                                         : fmt::format("poll({}) -> {}", partition, value);
     });
     return node;
   }
 
   // Returns the index of a value among the records that `operation` sent.
-  std::optional<std::size_t> place_of_send(std::uint32_t operation, std::uint32_t value_row) const {
+  std::optional<std::size_t> index_of_send(std::uint32_t operation, std::uint32_t value_row) const {
     const RecordRange sent = history_.sent_range(history_.operations[operation]);
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       if (model_.value_rows[r] == value_row) return r - sent.begin;
@@ -208,7 +208,7 @@ class Cycles {
         const LogOperation& read = history_.operations[from];
         return {say("found the end of {} at {}, before {} wrote there", history_.partition_name(read.end_partition),
                     part::Offset{read.end_offset}, part::Operation{to}),
-                read.record_count, place_of_send(to, first_value_from(read.end_partition.value(), read.end_offset))};
+                read.record_count, index_of_send(to, first_value_from(read.end_partition.value(), read.end_offset))};
       }
       case EdgeKind::process: return {say("had ended when its process began {}", part::Operation{to})};
       case EdgeKind::realtime:
@@ -224,7 +224,7 @@ class Cycles {
       if (value.writer != from) continue;
       return {say("sent value {} to {}, which {} read", part::Value{value.value}, history_.partitions[value.partition],
                   part::Operation{to}),
-              place_of_send(from, model_.value_rows[r]), r - history_.operations[to].first_record};
+              index_of_send(from, model_.value_rows[r]), r - history_.operations[to].first_record};
     }
     return {say("was read by {}", part::Operation{to})};
   }
@@ -242,7 +242,7 @@ class Cycles {
         return {say("sent value {} to {} at offset {}, before value {} of {} at offset {}", part::Value{value.value},
                     history_.partitions[value.partition], part::Offset{model_.offsets[value.offset_row].offset},
                     part::Value{model_.values[next.value_row].value}, part::Operation{to}, part::Offset{next.offset}),
-                r - sent.begin, place_of_send(to, next.value_row)};
+                r - sent.begin, index_of_send(to, next.value_row)};
       }
     }
     return {say("wrote before {}", part::Operation{to})};
@@ -260,7 +260,7 @@ class Cycles {
 void find_cycles(const LogCheck& check) {
   if (check.promises.dependencies == Dependencies::none) return;
   // Where no operation both sends and polls, a cycle of reads and real time needs a poll that ended before its record was sent.
-  const bool reads_can_cycle = check.model.survey.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
+  const bool reads_can_cycle = check.model.overview.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
   if (check.promises.dependencies == Dependencies::reads && !reads_can_cycle) return;
   if (std::string undecided = Cycles(check).run(); !undecided.empty()) check.doubts.push_back(std::move(undecided));
 }

@@ -34,20 +34,20 @@ struct Dense {
 // a hash index.
 class ValueIndex {
  public:
-  ValueIndex(const std::vector<LogModel::Value>& rows, const std::vector<HistorySurvey::Partition>& partitions) : rows_(rows) {
+  ValueIndex(const std::vector<LogModel::Value>& rows, const std::vector<HistoryOverview::Partition>& partitions) : rows_(rows) {
     Extent all;
     std::uint64_t width = 0;  // The total width if each partition has its own range.
     bool dense = true;
-    for (const HistorySurvey::Partition& partition : partitions) {
+    for (const HistoryOverview::Partition& partition : partitions) {
       all.add(partition.sent_values);
       dense = dense && (partition.sent_values.count == 0 || partition.sent_values.dense());
       if (dense) width += partition.sent_values.width();
     }
     std::uint32_t first = 0;
-    for (const HistorySurvey::Partition& partition : partitions) {
+    for (const HistoryOverview::Partition& partition : partitions) {
       const Extent& extent = dense ? partition.sent_values : all;
-      places_.push_back({extent.low, first, dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
-      if (dense) first += places_.back().width;
+      positions_.push_back({extent.low, first, dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
+      if (dense) first += positions_.back().width;
     }
     if (!dense) width = all.dense() ? all.width() : 0;
     table_.assign(width, no_row);
@@ -55,8 +55,8 @@ class ValueIndex {
   }
 
   std::uint32_t find(std::uint32_t partition, std::int64_t value) const {
-    if (const auto place = places_[partition].find(value)) {
-      const std::uint32_t row = table_[*place];
+    if (const auto iterator = positions_[partition].find(value)) {
+      const std::uint32_t row = table_[*iterator];
       if (row != no_row && rows_[row].partition == partition) return row;
     }
     if (!any_hashed_) return no_row;
@@ -67,8 +67,8 @@ class ValueIndex {
   // Requires: find() does not know the value of `row`.
   void insert(std::uint32_t row) {
     const LogModel::Value& value = rows_[row];
-    if (const auto place = places_[value.partition].find(value.value)) {
-      std::uint32_t& slot = table_[*place];
+    if (const auto iterator = positions_[value.partition].find(value.value)) {
+      std::uint32_t& slot = table_[*iterator];
       if (slot == no_row) {
         slot = row;
         return;
@@ -84,7 +84,7 @@ class ValueIndex {
   }
 
   const std::vector<LogModel::Value>& rows_;
-  std::vector<Dense> places_;  // Each partition's range in the table.
+  std::vector<Dense> positions_;  // Each partition's range in the table.
   std::vector<std::uint32_t> table_;
   FlatIndex hashed_;
   bool any_hashed_ = false;
@@ -94,9 +94,9 @@ class ValueIndex {
 // exist from the start.
 class OffsetIndex {
  public:
-  OffsetIndex(std::vector<LogModel::Offset>& rows, const std::vector<HistorySurvey::Partition>& partitions) : rows_(rows) {
+  OffsetIndex(std::vector<LogModel::Offset>& rows, const std::vector<HistoryOverview::Partition>& partitions) : rows_(rows) {
     std::uint64_t size = 0;
-    for (const HistorySurvey::Partition& partition : partitions) {
+    for (const HistoryOverview::Partition& partition : partitions) {
       const std::uint64_t width = partition.offsets.dense() ? partition.offsets.width() : 0;
       dense_.push_back({partition.offsets.low, static_cast<std::uint32_t>(size), static_cast<std::uint32_t>(width)});
       size += width;
@@ -157,15 +157,15 @@ class Builder {
  public:
   explicit Builder(const LogHistory& history)
       : history_(history),
-        model_(survey_of(history)),
-        value_index_(model_.values, model_.survey.partitions),
-        offset_index_(model_.offsets, model_.survey.partitions) {
+        model_(model_with_overview(history)),
+        value_index_(model_.values, model_.overview.partitions),
+        offset_index_(model_.offsets, model_.overview.partitions) {
     model_.value_rows.resize(history.records.size(), no_row);
     model_.offset_rows.resize(history.records.size(), no_row);
     model_.committed.assign(history.operations.size(), false);
     model_.read_partitions.assign(history.partitions.size(), false);
     std::uint64_t values = 0;
-    for (const HistorySurvey::Partition& partition : model_.survey.partitions) values += partition.sent_values.count;
+    for (const HistoryOverview::Partition& partition : model_.overview.partitions) values += partition.sent_values.count;
     model_.values.reserve(values);
     read_at_.reserve(values);
   }
@@ -183,9 +183,9 @@ class Builder {
   }
 
  private:
-  static LogModel survey_of(const LogHistory& history) {
+  static LogModel model_with_overview(const LogHistory& history) {
     LogModel model;
-    model.survey = survey(history);
+    model.overview = overview_of(history);
     return model;
   }
 
@@ -224,11 +224,11 @@ class Builder {
       }
       model_.values[row].writer = index;
       model_.value_rows[r] = row;
-      if (ok) place_sent(r, index);
+      if (ok) position_sent(r, index);
     }
   }
 
-  void place_sent(std::uint32_t record, std::uint32_t operation) {
+  void position_sent(std::uint32_t record, std::uint32_t operation) {
     const LogRecord& at = history_.records[record];
     if (at.offset == no_offset) return;
     place(record, offset_index_.row_of(at.partition.value(), at.offset), model_.value_rows[record], operation);
@@ -327,7 +327,7 @@ class Builder {
       model_.committed[operation] = true;
       if (history_.operations[operation].acks != Acks::all) continue;
       const RecordRange sent = history_.sent_range(history_.operations[operation]);
-      for (std::uint32_t r = sent.begin; r < sent.end; ++r) place_sent(r, operation);
+      for (std::uint32_t r = sent.begin; r < sent.end; ++r) position_sent(r, operation);
     }
   }
 

@@ -69,7 +69,7 @@ struct LogModel {
   }
   std::uint32_t index_count(std::uint32_t partition) const { return partition_base[partition + 1] - partition_base[partition]; }
 
-  HistorySurvey survey;
+  HistoryOverview overview;
   /// The rows, ascending, of values that an ok poll returned although they were never sent, their
   /// send failed, or they were sent only later.
   std::vector<std::uint32_t> unexplained_reads;

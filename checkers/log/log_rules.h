@@ -22,7 +22,7 @@ struct LogCheck {
   const LogPromises& promises;
   /// For each partition, the offset below which no record is required. For a compacted partition,
   /// that covers the whole log.
-  const std::vector<std::int64_t>& owed_from;
+  const std::vector<std::int64_t>& required_from;
   FindingList& found;
   std::vector<std::string>& doubts;  // The checks that could not be decided, with the reasons.
   /// Counts the steps of the rules that claim to be nearly linear, so that tests can check that
@@ -38,8 +38,8 @@ struct LogCheck {
   }
 };
 
-/// Computes LogCheck::owed_from for the partitions of `history`.
-std::vector<std::int64_t> owed_offsets(const LogHistory& history, const LogPromises& promises);
+/// Computes LogCheck::required_from for the partitions of `history`.
+std::vector<std::int64_t> required_offsets(const LogHistory& history, const LogPromises& promises);
 
 void check_contents(const LogCheck& check);
 void check_order(const LogCheck& check);
@@ -61,7 +61,7 @@ void check_linearizability(const LogCheck& check);
 
 /// Counts the records that are gone, and reports those that had no promise: lost-acks-1, lost-acks-0.
 /// Requires: the rules have run, and `check.lost` has what they found.
-Harm count_harm(const LogCheck& check);
+Impact count_impact(const LogCheck& check);
 /// Reports lost-by-group and redelivered. Returns: the records that the groups skipped.
 Loss check_deliveries(const LogCheck& check);
 

@@ -15,9 +15,9 @@ namespace faultline::checkers {
 
 namespace {
 
-Loss& loss_with_acks(Harm& harm, Acks acks) {
-  if (acks == Acks::all) return harm.acks_all;
-  return acks == Acks::leader ? harm.acks_1 : harm.acks_0;
+Loss& loss_with_acks(Impact& impact, Acks acks) {
+  if (acks == Acks::all) return impact.acks_all;
+  return acks == Acks::leader ? impact.acks_1 : impact.acks_0;
 }
 
 class LossCount {
@@ -36,14 +36,14 @@ class LossCount {
     follow_passes();
   }
 
-  Harm run() const {
-    Harm harm;
+  Impact run() const {
+    Impact impact;
     for (const LogOperation& send : history_.operations) {
       if (send.told() != Outcome::ok) continue;
-      Loss& loss = loss_with_acks(harm, send.acks);
+      Loss& loss = loss_with_acks(impact, send.acks);
       for (auto [r, end] = history_.sent_range(send); r < end; ++r) count(send, r, loss);
     }
-    return harm;
+    return impact;
   }
 
  private:
@@ -54,10 +54,10 @@ class LossCount {
     std::uint32_t pass_from = 0;  // The first operation of the pass.
     bool unsure = false;  // Whether any poll of the pass has an unknown result.
     std::uint32_t latest_send = 0;  // The invocation event of the latest send from which the pass returned a record.
-    std::uint32_t owed_since = no_event;  // The first event at which the log was known to extend past the offsets that may be deleted.
+    std::uint32_t pending_since = no_event;  // The first event at which the log was known to extend past the offsets that may be deleted.
   };
 
-  std::uint32_t final_read_of(std::uint32_t partition) const { return model_.survey.partitions[partition].final_read; }
+  std::uint32_t final_read_of(std::uint32_t partition) const { return model_.overview.partitions[partition].final_read; }
 
   bool is_of_final_reader(std::uint32_t index, std::uint32_t partition) const {
     const std::uint32_t read = final_read_of(partition);
@@ -76,8 +76,8 @@ class LossCount {
       for (const LogRecord& record : history_.records_of(operation)) {
         const std::uint32_t p = record.partition.value();
         if (positions && record.offset == 0 && is_of_final_reader(i, p)) endings_[p].pass_from = i;
-        if (!positions && record.offset >= check_.owed_from[p])
-          endings_[p].owed_since = std::min(endings_[p].owed_since, operation.completion_index);
+        if (!positions && record.offset >= check_.required_from[p])
+          endings_[p].pending_since = std::min(endings_[p].pending_since, operation.completion_index);
       }
     }
   }
@@ -128,13 +128,13 @@ class LossCount {
     const Ending& ending = endings_[value.partition];
     const std::int64_t offset =
         value.last_index == no_row ? history_.records[record].offset : model_.at_index(value.partition, value.last_index).offset;
-    const std::int64_t owed_from = check_.owed_from[value.partition];
-    const bool owed = owed_from == 0 || (offset == no_offset ? send.invoke_index > ending.owed_since : offset >= owed_from);
+    const std::int64_t required_from = check_.required_from[value.partition];
+    const bool required = required_from == 0 || (offset == no_offset ? send.invoke_index > ending.pending_since : offset >= required_from);
     const bool was_read = value.first_ok_read != no_row;
     std::uint32_t index = final_read_of(value.partition);
     if (index == no_row && !was_read && check_.promises.final_polls_are_whole)
       index = final_polls_.last_of_partition[value.partition];
-    if (!owed || index == no_row) return no_row;
+    if (!required || index == no_row) return no_row;
     if (was_read && ending.unsure) return no_row;
     const LogOperation& read = history_.operations[index];
     if (read.invoke_index < send.completion_index) return no_row;
@@ -162,7 +162,7 @@ class LossCount {
     check_.found.add(acknowledged ? anomaly::lost_acks_1 : anomaly::lost_acks_0, [&] {
       const LogModel::Value& value = model_.values[model_.value_rows[record]];
       const std::int64_t offset = history_.records[record].offset;
-      const Sentence place = offset == no_offset ? "" : say(" at offset {}", part::Offset{offset});
+      const Sentence position = offset == no_offset ? "" : say(" at offset {}", part::Offset{offset});
       const Sentence proof = history_.operations[witness].final_read
                                  ? say("the final read, {}, did not return it", part::Operation{witness})
                                  : say("{} shows another value at that offset", part::Operation{witness});
@@ -171,7 +171,7 @@ class LossCount {
           .witness = {value.writer, witness},
           .sentence = say("value {} of {}, {}{} by {} at {}, is gone: {}", part::Value{value.value},
                           history_.partitions[value.partition], acknowledged ? "acknowledged with acks=1" : "sent with acks=0",
-                          place, part::Operation{value.writer}, part::Instant{send.completed}, proof)};
+                          position, part::Operation{value.writer}, part::Instant{send.completed}, proof)};
     });
   }
 
@@ -187,6 +187,6 @@ class LossCount {
 
 }  // namespace
 
-Harm count_harm(const LogCheck& check) { return LossCount(check).run(); }
+Impact count_impact(const LogCheck& check) { return LossCount(check).run(); }
 
 }  // namespace faultline::checkers

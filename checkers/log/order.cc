@@ -104,13 +104,13 @@ class OrderCheck {
         model_(check.model),
         promises_(check.promises),
         found_(check.found),
-        processes_(check.model.survey.processes) {
-    for (std::uint32_t p = 0; p < check.owed_from.size(); ++p) {
+        processes_(check.model.overview.processes) {
+    for (std::uint32_t p = 0; p < check.required_from.size(); ++p) {
       const auto begin = model_.by_index.begin() + model_.partition_base[p];
       const auto end = model_.by_index.begin() + model_.partition_base[p + 1];
       const auto first =
-          std::partition_point(begin, end, [&](std::uint32_t row) { return model_.offsets[row].offset < check.owed_from[p]; });
-      first_owed_index_.push_back(static_cast<std::uint32_t>(first - begin));
+          std::partition_point(begin, end, [&](std::uint32_t row) { return model_.offsets[row].offset < check.required_from[p]; });
+      first_required_index_.push_back(static_cast<std::uint32_t>(first - begin));
     }
   }
 
@@ -292,7 +292,7 @@ class OrderCheck {
       return;
     }
     const std::uint32_t partition = history_.records[to.record].partition.value();
-    const std::uint32_t skipped = std::max(from.index + 1, first_owed_index_[partition]);
+    const std::uint32_t skipped = std::max(from.index + 1, first_required_index_[partition]);
     if (skipped < to.index)
       report_skip(internal ? anomaly::int_poll_skip : anomaly::poll_skip, from, to, model_.at_index(partition, skipped));
   }
@@ -310,7 +310,7 @@ class OrderCheck {
     return from.operation == to.operation ? std::vector{to.operation} : std::vector{from.operation, to.operation};
   }
 
-  Sentence place(std::uint32_t record) const {
+  Sentence position_text(std::uint32_t record) const {
     const LogRecord& at = history_.records[record];
     return at.offset == no_offset ? say("value {}", part::Value{at.value})
                                   : say("value {} at offset {}", part::Value{at.value}, part::Offset{at.offset});
@@ -321,8 +321,8 @@ class OrderCheck {
   Sentence walk(std::string_view verb, const Position& from, const Position& to) const {
     const Sentence where = from.operation == to.operation ? "the same op" : Sentence(part::Operation{to.operation});
     return say("{} {} {} of {} in {} and then {} in {}", part::Process{history_.operations[to.operation].process}, verb,
-               place(from.record), history_.partition_name(history_.records[to.record].partition),
-               part::Operation{from.operation}, place(to.record), where);
+               position_text(from.record), history_.partition_name(history_.records[to.record].partition),
+               part::Operation{from.operation}, position_text(to.record), where);
   }
 
   void report(std::string_view name, std::string_view verb, std::string_view how, const Position& from, const Position& to) {
@@ -352,7 +352,7 @@ class OrderCheck {
   const LogModel& model_;
   const LogPromises& promises_;
   FindingList& found_;
-  std::vector<std::uint32_t> first_owed_index_;  // The index of the first required record in each partition.
+  std::vector<std::uint32_t> first_required_index_;  // The index of the first required record in each partition.
   ProcessTable processes_;
   std::vector<Track> tracks_;
   FlatIndex index_;  // A hash index over `tracks_`.

@@ -191,7 +191,7 @@ std::vector<std::vector<std::uint32_t>> membership(const LogHistory& history) {
   return groups;
 }
 
-void judge_group(const LogCheck& check, std::uint32_t group, std::vector<std::uint32_t> members_did, Time end,
+void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::uint32_t> members_did, Time end,
                  const std::vector<FaultInterval>& faults) {
   const LogHistory& history = check.history;
   const Duration bound = *check.promises.ownership_bound;
@@ -233,7 +233,7 @@ void find_unowned_partitions(const LogCheck& check) {
   std::sort(faults.begin(), faults.end(), [](const auto& a, const auto& b) { return a.begin < b.begin; });
   const Time end = end_of(check.history);
   const std::vector<std::vector<std::uint32_t>> groups = membership(check.history);
-  for (std::uint32_t group = 1; group < groups.size(); ++group) judge_group(check, group, groups[group], end, faults);
+  for (std::uint32_t group = 1; group < groups.size(); ++group) check_group(check, group, groups[group], end, faults);
 }
 
 }  // namespace faultline::checkers

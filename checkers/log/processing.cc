@@ -30,7 +30,7 @@ class Processing {
       if (by.twice != no_row) report_twice(by);
     }
     for (std::uint32_t p = 0; p < reach.size(); ++p) {
-      for (std::uint32_t at = reach[p].first; at < reach[p].end; ++at) judge_left_out(p, at, reach[p]);
+      for (std::uint32_t at = reach[p].first; at < reach[p].end; ++at) check_left_out(p, at, reach[p]);
     }
   }
 
@@ -51,8 +51,8 @@ class Processing {
   bool was_passed_over(std::uint32_t index) const {
     if (check_.model.committed[index]) return false;
     return std::ranges::any_of(history_.sent_by(history_.operations[index]), [this](const LogRecord& record) {
-      const std::uint32_t read = check_.model.survey.partitions[record.partition.value()].final_read;
-      if (read == no_row || record.offset < check_.owed_from[record.partition.value()]) return false;
+      const std::uint32_t read = check_.model.overview.partitions[record.partition.value()].final_read;
+      if (read == no_row || record.offset < check_.required_from[record.partition.value()]) return false;
       return history_.operations[read].read_committed && record.offset < history_.operations[read].end_offset;
     });
   }
@@ -90,11 +90,11 @@ class Processing {
     });
   }
 
-  void judge_left_out(std::uint32_t partition, std::uint32_t index, const Reach& reach) {
+  void check_left_out(std::uint32_t partition, std::uint32_t index, const Reach& reach) {
     const LogModel::Offset& offset = check_.model.at_index(partition, index);
     const LogModel::Value& value = check_.model.values[offset.value_row];
     const By& by = by_[offset.value_row];
-    if (by.once != no_row || by.perhaps || value.first_index != index || offset.offset < check_.owed_from[partition]) return;
+    if (by.once != no_row || by.perhaps || value.first_index != index || offset.offset < check_.required_from[partition]) return;
     if (value.writer == no_row || !check_.model.committed[value.writer]) return;
     check_.found.add(anomaly::never_processed, [&] {
       return Finding{

@@ -122,8 +122,8 @@ class ReadOutage {
     if (!reader.first_got.empty() && reader.first_got[record.value_row] != not_yet) return reader.first_got[record.value_row];
     const LogOperation& send = *record.send;
     if (send.invoked < reader.subscribed) return send.invoked;  // The reader may have started at the end of the log.
-    const std::uint32_t place = model_.values[record.value_row].offset_row;
-    if (record.stored && place != no_row) return reading.time_past(model_.offsets[place].offset);
+    const std::uint32_t index = model_.values[record.value_row].offset_row;
+    if (record.stored && index != no_row) return reading.time_past(model_.offsets[index].offset);
     const bool lasts = next != nullptr && (send.told() != Outcome::ok || !next->stored);
     return lasts ? std::max(send.completed, next->send->invoked) : send.completed;
   }

@@ -29,7 +29,7 @@ class Recency {
         begin(event.operation, operation);
       }
     }
-    judge_exact_ends();
+    check_exact_ends();
   }
 
  private:
@@ -43,7 +43,7 @@ class Recency {
     if (operation.kind != OperationKind::poll || operation.outcome != Outcome::ok) return;
     if (operation.rebalanced) return;
     for (auto& [partition, position] : positions_[operation.process]) {
-      if (position.next != no_row && !returned(operation, partition)) judge_miss(index, operation, partition, position);
+      if (position.next != no_row && !returned(operation, partition)) check_miss(index, operation, partition, position);
     }
   }
 
@@ -53,7 +53,7 @@ class Recency {
                        [&](const LogRecord& record) { return record.partition.value() == partition; });
   }
 
-  void judge_miss(std::uint32_t index, const LogOperation& poll, std::uint32_t partition, Position& position) {
+  void check_miss(std::uint32_t index, const LogOperation& poll, std::uint32_t partition, Position& position) {
     const std::uint32_t missed = next_acknowledged(position.next, poll, partition);
     if (missed == no_row) return;
     if (position.first_miss == no_row) position.first_miss = index;
@@ -79,7 +79,7 @@ class Recency {
     if (next >= check_.model.index_count(partition)) return no_row;
     const LogModel::Offset& offset = check_.model.at_index(partition, next);
     const std::uint32_t writer = check_.model.values[offset.value_row].writer;
-    if (writer == no_row || offset.offset < check_.owed_from[partition]) return no_row;
+    if (writer == no_row || offset.offset < check_.required_from[partition]) return no_row;
     const LogOperation& send = check_.history.operations[writer];
     return send.outcome == Outcome::ok && send.completion_index < poll.invoke_index ? next : no_row;
   }
@@ -124,7 +124,7 @@ class Recency {
     }
   }
 
-  void judge_exact_ends() {
+  void check_exact_ends() {
     std::vector<std::vector<Time>> earliest(check_.history.partitions.size());  // For each partition and index, the earliest acknowledgement of a record at or after that index.
     for (std::uint32_t p = 0; p < earliest.size(); ++p) {
       const std::uint32_t count = check_.model.index_count(p);

@@ -130,7 +130,7 @@ void add(const LogCheck& check, std::string_view name, std::uint32_t partition, 
   });
 }
 
-void judge_deletions(const LogCheck& check, const RetentionPolicy& policy) {
+void check_deletions(const LogCheck& check, const RetentionPolicy& policy) {
   const std::uint32_t p = policy.partition.value();
   const PartitionLog log(check, p);
   if (log.final_read() == no_row) return;
@@ -148,7 +148,7 @@ void judge_deletions(const LogCheck& check, const RetentionPolicy& policy) {
   }
 }
 
-void judge_compaction(const LogCheck& check, const RetentionPolicy& policy) {
+void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
   const std::uint32_t p = policy.partition.value();
   const PartitionLog log(check, p);
   if (log.final_read() == no_row) return;
@@ -188,13 +188,13 @@ void judge_compaction(const LogCheck& check, const RetentionPolicy& policy) {
 
 void find_early_deletions(const LogCheck& check) {
   for (const RetentionPolicy& policy : check.promises.retention) {
-    if (policy.log_start > policy.deleted_below) judge_deletions(check, policy);
+    if (policy.log_start > policy.deleted_below) check_deletions(check, policy);
   }
 }
 
 void find_compaction_errors(const LogCheck& check) {
   for (const RetentionPolicy& policy : check.promises.retention) {
-    if (policy.compact) judge_compaction(check, policy);
+    if (policy.compact) check_compaction(check, policy);
   }
 }
 

@@ -28,7 +28,7 @@ struct Numbered {
   std::uint32_t record = 0;
 
   auto stream() const { return std::tie(partition, producer); }
-  auto place() const { return std::tie(partition, producer, offset, operation, record); }
+  auto sort_key() const { return std::tie(partition, producer, offset, operation, record); }
   auto number() const { return std::tie(partition, producer, epoch, sequence); }
 };
 
@@ -68,7 +68,7 @@ std::vector<Numbered> numbered_records(const LogCheck& check) {
     }
   }
 
-  std::sort(all.begin(), all.end(), [](const Numbered& a, const Numbered& b) { return a.place() < b.place(); });
+  std::sort(all.begin(), all.end(), [](const Numbered& a, const Numbered& b) { return a.sort_key() < b.sort_key(); });
   const auto same = [](const Numbered& a, const Numbered& b) { return a.stream() == b.stream() && a.offset == b.offset; };
   all.erase(std::unique(all.begin(), all.end(), same), all.end());
   return all;

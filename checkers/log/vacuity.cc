@@ -26,18 +26,18 @@ std::uint64_t overlapping_faults(const LogHistory& history) {
   return count;
 }
 
-void count_operations(const HistorySurvey& survey, Vacuity& vacuity) {
-  for (const auto& tallies : survey.tallies) {
+void count_operations(const HistoryOverview& overview, Vacuity& vacuity) {
+  for (const auto& tallies : overview.tallies) {
     vacuity.ok += tallies[static_cast<std::size_t>(Outcome::ok)].operations;
     vacuity.failed += tallies[static_cast<std::size_t>(Outcome::fail)].operations;
     vacuity.indefinite += tallies[static_cast<std::size_t>(Outcome::indefinite)].operations;
   }
   for (const OperationKind kind : {OperationKind::send, OperationKind::poll, OperationKind::txn}) {
-    const HistorySurvey::Tally& ok = survey.tally(kind, Outcome::ok);
+    const HistoryOverview::Tally& ok = overview.tally(kind, Outcome::ok);
     vacuity.acknowledged += ok.sent;
     vacuity.records_read += ok.polled;
-    if (kind != OperationKind::poll) vacuity.sends += survey.count(kind);
-    if (kind != OperationKind::send) vacuity.polls += survey.count(kind);
+    if (kind != OperationKind::poll) vacuity.sends += overview.count(kind);
+    if (kind != OperationKind::send) vacuity.polls += overview.count(kind);
     if (kind != OperationKind::send) vacuity.ok_polls += ok.operations;
   }
 }
@@ -66,12 +66,12 @@ Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
   vacuity.partitions = history.partitions.size();
   vacuity.faults = history.faults.size();
   if (!history.faults.empty()) vacuity.faults_overlapping = overlapping_faults(history);
-  count_operations(model.survey, vacuity);
+  count_operations(model.overview, vacuity);
   vacuity.acknowledged_read = model.acknowledged_read;
   if (vacuity.indefinite > 0) count_unpromised_sends(history, model, vacuity);
   for (std::size_t p = 0; p < history.partitions.size(); ++p) {
     if (!model.read_partitions[p]) vacuity.never_polled.push_back(history.partitions[p]);
-    if (model.survey.partitions[p].final_read == no_row) vacuity.never_read_to_end.push_back(history.partitions[p]);
+    if (model.overview.partitions[p].final_read == no_row) vacuity.never_read_to_end.push_back(history.partitions[p]);
   }
   return vacuity;
 }

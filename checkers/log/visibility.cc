@@ -37,8 +37,8 @@ void find_torn_transactions(const LogCheck& check) {
     const std::uint32_t reader = model.values[seen].first_ok_read;
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model.values[model.value_rows[r]];
-      const std::uint32_t final_read = model.survey.partitions[value.partition].final_read;
-      if (value.first_ok_read != no_row || final_read == no_row || check.owed_from[value.partition] > 0) continue;
+      const std::uint32_t final_read = model.overview.partitions[value.partition].final_read;
+      if (value.first_ok_read != no_row || final_read == no_row || check.required_from[value.partition] > 0) continue;
       if (history.operations[final_read].read_committed && !lies_below(value, history.operations[final_read].end_offset))
         continue;
       if (history.operations[reader].completion_index > history.operations[final_read].invoke_index) continue;

@@ -47,8 +47,8 @@ void Object::count(std::string_view name, std::uint64_t more) const {
 
 void Object::count_messages(const checkers::Loss& loss, std::uint64_t read) const {
   checkers::Verdict& verdict = results.report.verdict;
-  verdict.harm.acks_all += loss;
-  verdict.vacuity.acknowledged = verdict.harm.acks_all.records;
+  verdict.impact.acks_all += loss;
+  verdict.vacuity.acknowledged = verdict.impact.acks_all.records;
   verdict.vacuity.acknowledged_read += read;
 }
 

@@ -43,10 +43,10 @@ struct Element {
   Sightings in_final_reads{};
 };
 
-class SetJudge {
+class SetChecker {
  public:
   /// `reads` lists the reads to check, in invocation order.
-  SetJudge(const Object& set, std::vector<std::uint32_t> reads)
+  SetChecker(const Object& set, std::vector<std::uint32_t> reads)
       : set_(set), reads_(std::move(reads)), final_reads_(set.final_among(reads_)) {
     for (const std::uint32_t index : set.operations) {
       if (set.at(index).function == Function::write) note_add(index);
@@ -59,9 +59,9 @@ class SetJudge {
   }
 
   /// Checks each element. With `over_time`, also reports stale elements and latencies.
-  void judge(bool over_time) {
+  void check(bool over_time) {
     for (const Element& element : elements_.rows()) {
-      if (element.add != no_row) judge_element(element, over_time);
+      if (element.add != no_row) check_element(element, over_time);
     }
     set_.count("attempted", attempted_);
     set_.count("acknowledged", loss_.records);
@@ -142,7 +142,7 @@ class SetJudge {
     return read == no_row ? Duration() : std::max(Duration(), set_.at(read).begun_at - set_.at(element.known).ended_at);
   }
 
-  void judge_element(const Element& element, bool over_time) {
+  void check_element(const Element& element, bool over_time) {
     const std::uint32_t present = element.in_reads.last_present;
     const bool in_last_read = present != 0 && present == reads_.size();
     const std::uint32_t miss = last_miss(element, element.in_reads, reads_);
@@ -194,18 +194,18 @@ void doubt_unread(const Object& set, const checkers::Loss& loss) {
 void check_set(const Object& set) {
   std::vector<std::uint32_t> reads = set.ok_reads();
   if (!reads.empty()) reads = {reads.back()};
-  SetJudge judge(set, std::move(reads));
-  judge.judge(false);
-  doubt_unread(set, judge.loss());
+  SetChecker checker(set, std::move(reads));
+  checker.check(false);
+  doubt_unread(set, checker.loss());
 }
 
 void check_set_full(const Object& set) {
-  SetJudge judge(set, set.ok_reads());
-  judge.judge(true);
+  SetChecker checker(set, set.ok_reads());
+  checker.check(true);
   // This checker accepts unread last adds, because a test that reads all the time need not read again at its end. If the test has
   // made final reads, the checker demands that a read has followed every acknowledged add.
   const auto is_final_read = [&](std::uint32_t index) { return set.at(index).is_final; };
-  if (!judge.decided_any() || std::ranges::any_of(set.operations, is_final_read)) doubt_unread(set, judge.loss());
+  if (!checker.decided_any() || std::ranges::any_of(set.operations, is_final_read)) doubt_unread(set, checker.loss());
 }
 
 }  // namespace faultline::messaging

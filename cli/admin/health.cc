@@ -97,7 +97,7 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options, const 
     cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id), problem.what, problem.remedy});
   if (cases.empty()) cases.push_back({.name = "problems"});
 
-  const Status of_advice = options.is_strict ? Status::failure : Status::harmed;
+  const Status of_advice = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
     const std::string details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
     cases.push_back({std::string(advice.id), "", of_advice, std::string(advice.id), advice.what, details});

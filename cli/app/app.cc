@@ -73,7 +73,7 @@ void add_conditions(const harness::Program& program, const harness::Observation&
 }
 
 const Result<harness::Baseline>& baseline_for(const harness::Scenario& scenario) {
-  return harness::baseline_of(harness::draw(scenario, harness::baseline_seed).scenario);
+  return harness::baseline_of(harness::sample(scenario, harness::baseline_seed).scenario);
 }
 
 class AppTest {

@@ -42,8 +42,8 @@ const harness::WarningInfo* warning_of_rule(std::string_view rule) {
 /// Returns the application that has failed, or else the application from the command line.
 const harness::Program& subject_of(const AppResult& result) {
   for (const harness::Program& application : result.applications) {
-    const std::string figure = std::string(harness::failed_application_prefix) + application.name;
-    if (result.search.worst && figure_of(result.search.worst->report, figure) > 0) return application;
+    const std::string metric = std::string(harness::failed_application_prefix) + application.name;
+    if (result.search.worst && metric_of(result.search.worst->report, metric) > 0) return application;
   }
   return result.program;
 }
@@ -110,7 +110,7 @@ std::string failure_text(const KindResult& kind) {
   const harness::SeedReport& report = *kind.example;
   std::vector<std::string> impact;
   for (const char* what : {"lost", "duplicated", "wrong", "reordered"}) {
-    if (const std::uint64_t count = figure_of(report, std::string("records_") + what))
+    if (const std::uint64_t count = metric_of(report, std::string("records_") + what))
       impact.push_back(fmt::format("{} {}", count, what));
   }
 
@@ -226,8 +226,8 @@ nlohmann::ordered_json row_json(const KindResult& kind) {
   if (!kind.example) return row;
 
   row["rule"] = first_finding(*kind.example).rule;
-  for (const harness::Figure& figure : kind.example->figures) {
-    if (!figure.id.starts_with("warning_") && figure.id.find(':') == std::string::npos) row[figure.id] = figure.count;
+  for (const harness::Metric& metric : kind.example->metrics) {
+    if (!metric.id.starts_with("warning_") && metric.id.find(':') == std::string::npos) row[metric.id] = metric.count;
   }
   return row;
 }
@@ -243,7 +243,7 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
     return {kind.name, "", Status::error, "incomplete", "the search ended before this kind of fault had a run"};
 
   reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
-  if (!warnings_of(kind, result).empty()) test.status = Status::harmed;
+  if (!warnings_of(kind, result).empty()) test.status = Status::affected;
   if (kind.runs == 0) test.status = Status::skipped;
   return test;
 }

@@ -35,25 +35,25 @@ bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& r
 void add_run(KindResult& kind, const harness::SeedReport& report) {
   const bool has_failed = exit_code_of_run(report) != ExitCode::ok;
   ++kind.runs;
-  if (!has_failed) kind.most_duplicated = std::max(kind.most_duplicated, figure_of(report, "records_duplicated"));
-  if (!has_failed) kind.most_dead_letters = std::max(kind.most_dead_letters, figure_of(report, "dead_letters"));
-  if (!has_failed) kind.most_failed_requests = std::max(kind.most_failed_requests, figure_of(report, "requests_failed"));
+  if (!has_failed) kind.most_duplicated = std::max(kind.most_duplicated, metric_of(report, "records_duplicated"));
+  if (!has_failed) kind.most_dead_letters = std::max(kind.most_dead_letters, metric_of(report, "dead_letters"));
+  if (!has_failed) kind.most_failed_requests = std::max(kind.most_failed_requests, metric_of(report, "requests_failed"));
   if (has_failed && kind.failures++ == 0) kind.example = report;
   for (const harness::WarningInfo& info : harness::warning_infos()) {
-    if (figure_of(report, figure_id_of(info.warning)) > 0) ++kind.warnings[info.warning];
+    if (metric_of(report, metric_id_of(info.warning)) > 0) ++kind.warnings[info.warning];
   }
 }
 
 void add_assertions(std::map<std::string, bool>& is_met, const harness::SeedReport& report) {
-  for (const harness::Figure& figure : report.figures) {
-    const std::string message = figure.id.substr(figure.id.find(':') + 1);
-    if (figure.id.starts_with(harness::assertion_met_prefix)) is_met[message] = true;
-    if (figure.id.starts_with(harness::assertion_unmet_prefix)) is_met.emplace(message, false);
+  for (const harness::Metric& metric : report.metrics) {
+    const std::string message = metric.id.substr(metric.id.find(':') + 1);
+    if (metric.id.starts_with(harness::assertion_met_prefix)) is_met[message] = true;
+    if (metric.id.starts_with(harness::assertion_unmet_prefix)) is_met.emplace(message, false);
   }
 }
 
 int severity_of(const harness::SeedReport& report) {
-  if (exit_code_of_run(report) == ExitCode::safety_violated) return figure_of(report, "records_lost") > 0 ? 3 : 2;
+  if (exit_code_of_run(report) == ExitCode::safety_violated) return metric_of(report, "records_lost") > 0 ? 3 : 2;
   return exit_code_of_run(report) == ExitCode::liveness_violated ? 1 : 0;
 }
 
@@ -75,7 +75,7 @@ class Search {
 
   void run() {
     const harness::PoolEvents events{
-        .on_answer = [this](std::uint64_t number,
+        .on_result = [this](std::uint64_t number,
                             const std::string& json) { take(number, harness::seed_report_from_json(json)); },
         .on_crash = [this](std::uint64_t number,
                            std::string how) { take(number, harness::report_of_crash(plan_.seed(number), std::move(how))); },
@@ -114,7 +114,7 @@ class Search {
         continue;
       }
       add_run(planned.aim ? rows.at(*planned.aim) : search.without_faults, report);
-      if (figure_of(report, harness::unavoidable_standstill_figure) > 0) search.has_unavoidable_standstill = true;
+      if (metric_of(report, harness::unavoidable_standstill_metric) > 0) search.has_unavoidable_standstill = true;
 
       const bool is_worst = !search.worst || is_worse(report, search.worst->report);
       if (exit_code_of_run(report) != ExitCode::ok && is_worst) search.worst = {plan_.scenario(number), report};
@@ -181,9 +181,9 @@ class Search {
 
 }  // namespace
 
-std::uint64_t figure_of(const harness::SeedReport& report, std::string_view id) {
-  const auto figure = std::ranges::find(report.figures, id, &harness::Figure::id);
-  return figure == report.figures.end() ? 0 : figure->count;
+std::uint64_t metric_of(const harness::SeedReport& report, std::string_view id) {
+  const auto metric = std::ranges::find(report.metrics, id, &harness::Metric::id);
+  return metric == report.metrics.end() ? 0 : metric->count;
 }
 
 ExitCode exit_code_of_run(const harness::SeedReport& report) {

@@ -54,6 +54,6 @@ struct AppSearch {
 AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);
 
 ExitCode exit_code_of_run(const harness::SeedReport& report);
-std::uint64_t figure_of(const harness::SeedReport& report, std::string_view id);
+std::uint64_t metric_of(const harness::SeedReport& report, std::string_view id);
 
 }  // namespace faultline::cli

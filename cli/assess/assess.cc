@@ -103,10 +103,10 @@ class AssessCommand {
 
  private:
   double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
-  bool has_trouble() const { return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::troubled); }
+  bool has_aborted_runs() const { return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::first_aborted); }
 
   Colour colour() const {
-    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_trouble()) return Colour::red;
+    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_aborted_runs()) return Colour::red;
     return assessment_.bad_cells.empty() && assessment_.risks.empty() ? Colour::green : Colour::yellow;
   }
 
@@ -181,7 +181,7 @@ class AssessCommand {
   // Ctrl-C keeps the results so far.
   Result<> finish() {
     for (const Assessment::FaultRow& row : assessment_.rows) {
-      const std::uint64_t seed = row.troubled() != nullptr ? row.troubled()->seed : row.worst(AssessColumn::lost).seed;
+      const std::uint64_t seed = row.first_aborted() != nullptr ? row.first_aborted()->seed : row.worst(AssessColumn::lost).seed;
       const std::string head = fmt::format("# {}. To repeat the run: faultline run FILE --seed {}\n", row.fault->title, seed);
       const harness::Scenario scenario = TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
       TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
@@ -263,7 +263,7 @@ class AssessCommand {
   ExitCode exit_code() const {
     const auto is_unmet = [&](const Assessment::Requirement& one) { return !assessment_.faults_with(one.columns).empty(); };
     if (std::ranges::any_of(assessment_.requirements, is_unmet)) return ExitCode::failed;
-    return has_trouble() ? ExitCode::no_verdict : ExitCode::ok;
+    return has_aborted_runs() ? ExitCode::no_verdict : ExitCode::ok;
   }
 
   // Returns one test case for each fault. A case fails only if it violates a requirement. Other bad
@@ -272,15 +272,15 @@ class AssessCommand {
     using Status = reports::TestCase::Status;
     std::vector<reports::TestCase> cases;
     for (const Assessment::FaultRow& row : assessment_.rows) {
-      reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = row.fault->title, .message = trouble_text(row)});
-      if (row.troubled() != nullptr) one.status = Status::error;
+      reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = row.fault->title, .message = abort_text(row)});
+      if (row.first_aborted() != nullptr) one.status = Status::error;
 
       for (const Assessment::BadCell& cell : assessment_.bad_cells) {
         if (cell.row != &row) continue;
         one.message +=
             fmt::format("{}{} {}", one.message.empty() ? "" : ", ", to_string(cell.column), median_and_worst(row, cell.column));
         if (cell.remedy) one.details += remedy_text(cell) + "\n";
-        if (one.status == Status::passed) one.status = Status::harmed;
+        if (one.status == Status::passed) one.status = Status::affected;
         for (const Assessment::Requirement& requirement : assessment_.requirements) {
           if (std::ranges::count(requirement.columns, cell.column) == 0) continue;
           one.status = Status::failure;
@@ -291,7 +291,7 @@ class AssessCommand {
 
     for (const reports::Row& warning : warning_rows(assessment_))
       cases.push_back(
-          {.name = warning.text.substr(0, warning.text.find(':')), .status = Status::harmed, .message = warning.text});
+          {.name = warning.text.substr(0, warning.text.find(':')), .status = Status::affected, .message = warning.text});
     return cases;
   }
 

@@ -74,7 +74,7 @@ bool Assessment::is_compared(const FaultRow& row) const {
   if (setup.like == harness::Like::faultline) return true;  // Faultline's simulated broker is the same as its real broker.
   using harness::assess::Scope;
   // In the experiments, the controller is also a broker, and the group uses the classic protocol.
-  if (row.fault->strikes_controller() && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
+  if (row.fault->hits_controller() && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
   if (setup.text(Scope::consumer, "group.protocol") == "consumer") return false;
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;
 }
@@ -91,7 +91,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
     return {"records can be lost",
             fmt::format("under {} of {}{}{}", losing.size(), harness::counted(faults, "fault"), titles, ending)};
   }
-  if (std::ranges::any_of(rows, &FaultRow::troubled)) return {"no verdict", "because some runs gave no result"};
+  if (std::ranges::any_of(rows, &FaultRow::first_aborted)) return {"no verdict", "because some runs gave no result"};
 
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
   for (const Column column : {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
@@ -111,7 +111,7 @@ std::string Assessment::comparison_note() const {
 std::string Assessment::result_of(const Requirement& requirement) const {
   const std::vector<std::string> faults = faults_with(requirement.columns);
   if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
-  if (std::ranges::any_of(rows, &FaultRow::troubled)) return "not known: some runs gave no result";
+  if (std::ranges::any_of(rows, &FaultRow::first_aborted)) return "not known: some runs gave no result";
   std::vector<std::string_view> exempt;
   for (const FaultRow& row : rows) {
     if (is_outage(requirement.columns.front()) && !row.fault->allows_failover()) exempt.push_back(row.fault->title);
@@ -159,9 +159,9 @@ std::vector<reports::Row> warning_rows(const Assessment& assessment) {
   return rows;
 }
 
-std::string trouble_text(const Assessment::FaultRow& row) {
-  const harness::assess::Measured* run = row.troubled();
-  return run == nullptr ? "" : fmt::format("seed {}: {}", run->seed, run->trouble);
+std::string abort_text(const Assessment::FaultRow& row) {
+  const harness::assess::Measured* run = row.first_aborted();
+  return run == nullptr ? "" : fmt::format("seed {}: {}", run->seed, run->failure_reason);
 }
 
 std::string table_text(const Assessment& assessment) {
@@ -193,7 +193,7 @@ std::string table_text(const Assessment& assessment) {
   std::vector<reports::Row> rows = assessment.model;
   for (const Assessment::FaultRow& row : assessment.rows) {
     if (is_from_hunt(row)) rows.push_back({row.fault->name, row.fault->title});
-    if (row.troubled() != nullptr) rows.push_back({"no result", fmt::format("{}, {}", row.fault->title, trouble_text(row))});
+    if (row.first_aborted() != nullptr) rows.push_back({"no result", fmt::format("{}, {}", row.fault->title, abort_text(row))});
   }
   std::ranges::move(warning_rows(assessment), std::back_inserter(rows));
   for (const Assessment::Requirement& requirement : assessment.requirements)

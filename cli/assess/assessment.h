@@ -69,7 +69,7 @@ std::string remedy_text(const Assessment::BadCell& cell);
 std::vector<reports::Row> source_rows(const Assessment& assessment);
 std::vector<reports::Row> warning_rows(const Assessment& assessment);
 /// Returns text such as "seed 3: no-progress". Empty if all runs of the row gave a result.
-std::string trouble_text(const Assessment::FaultRow& row);
+std::string abort_text(const Assessment::FaultRow& row);
 
 std::string table_text(const Assessment& assessment);
 std::string assessment_html(const Assessment& assessment);

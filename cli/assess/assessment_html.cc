@@ -33,8 +33,8 @@ std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& 
   const std::string text = markup(median_and_worst(row, column));
   const Assessment::BadCell* cell = assessment.bad_cell(row, column);
   if (cell == nullptr) return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
-  const std::string figure = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
-  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "harm", figure,
+  const std::string metric = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
+  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "harm", metric,
                      cell->remedy ? remedy_link(*cell) : "");
 }
 
@@ -43,7 +43,7 @@ std::string table_html(const Assessment& assessment) {
   for (const Assessment::FaultRow& row : assessment.rows) {
     html +=
         fmt::format(R"(<tr><th><a href="{}.toml">{}</a>{}{}</th>)", row.fault->name, markup(row.fault->title),
-                    assessment.is_compared(row) ? "" : " *", row.troubled() == nullptr ? "" : element("mark", trouble_text(row)));
+                    assessment.is_compared(row) ? "" : " *", row.first_aborted() == nullptr ? "" : element("mark", abort_text(row)));
     for (const Assessment::Column column : harness::assess::all_columns) html += cell_html(assessment, row, column);
     html += "</tr>\n";
   }
@@ -67,7 +67,7 @@ std::string assessment_html(const Assessment& assessment) {
     requirements += element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
 
   const bool is_lossless = assessment.faults_with({Assessment::Column::lost}).empty() &&
-                           std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
+                           std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
   const std::size_t seeds = assessment.rows.front().runs.size();
 
   return reports::fill_slots(reports::assets::assessment_html, {{"styles", std::string(reports::assets::styles)},

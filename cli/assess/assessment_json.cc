@@ -76,14 +76,14 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
     json["not_modelled"][to_string(scope)] = ignored_names(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
     json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty() &&
-                                         std::ranges::none_of(assessment.rows, &Assessment::FaultRow::troubled);
+                                         std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
 
   for (const Assessment::FaultRow& row : assessment.rows) {
     ordered_json& cells =
         json["faults"][row.fault->name] = {{"title", row.fault->title}, {"compared", assessment.is_compared(row)}};
     for (const Assessment::Column column : harness::assess::all_columns)
       cells[key_of(to_string(column))] = cell_json(assessment, row, column);
-    if (row.troubled() != nullptr) cells["no_answer"] = trouble_text(row);
+    if (row.first_aborted() != nullptr) cells["no_answer"] = abort_text(row);
   }
 
   if (assessment.recommendation) {

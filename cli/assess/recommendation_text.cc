@@ -54,7 +54,7 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
       // The table was computed again with fewer seeds. A cell that has no remedy may be good with
       // those seeds by chance.
       const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
-      const bool is_inconclusive = cell != nullptr && row.troubled() != nullptr;
+      const bool is_inconclusive = cell != nullptr && row.first_aborted() != nullptr;
       if (assessment.standard.is_bad(row, column) || has_no_remedy || is_inconclusive) {
         left.push_back(row.fault->title);
       } else if (cell != nullptr) {

@@ -22,13 +22,13 @@ std::optional<std::int64_t> parse_number(std::string_view text) {
   return value;
 }
 
-Result<Place> parse_place(std::string_view text) {
+Result<Position> parse_position(std::string_view text) {
   constexpr std::string_view time_prefix = "time:";
-  if (text == "earliest") return Place::earliest();
-  if (text == "latest") return Place::latest();
-  if (const auto offset = parse_number(text)) return Place::offset(*offset);
+  if (text == "earliest") return Position::earliest();
+  if (text == "latest") return Position::latest();
+  if (const auto offset = parse_number(text)) return Position::offset(*offset);
   if (text.starts_with(time_prefix)) {
-    if (const auto time = parse_number(text.substr(time_prefix.size()))) return Place::time(*time);
+    if (const auto time = parse_number(text.substr(time_prefix.size()))) return Position::time(*time);
   }
   return Error(Errc::invalid_argument,
                "--from: expected earliest, latest, an offset or time:MILLISECONDS, got '" + std::string(text) + "'");
@@ -148,11 +148,11 @@ Result<GroupProtocol> parse_group_protocol(const std::string& text) {
 
 Result<RecordSource::Config> configure_source(const ConsumeOptions& options, const ClusterConfig& cluster) {
   RecordSource::Config config;
-  config.from = TRY(parse_place(options.from));
+  config.from = TRY(parse_position(options.from));
   config.consumer.cluster = cluster;
   config.consumer.cluster.auto_create_topics_allowed = false;
   config.consumer.isolation = TRY(parse_isolation(options.isolation_level));
-  config.consumer.offset_reset = config.from.kind == Place::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
+  config.consumer.offset_reset = config.from.kind == Position::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
   if (!options.group.has_value()) return config;
   GroupConfig& group = config.group.emplace();
   group.group_id = *options.group;

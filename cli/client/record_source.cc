@@ -28,7 +28,7 @@ ClientResult<> RecordSource::begin() {
   const std::vector<TopicPartition> wanted = TRY(partitions());
   if (config_.group.has_value()) {
     GroupHooks hooks;
-    hooks.find_places = [this](const PartitionSet& given) { return find_places(given); };
+    hooks.find_positions = [this](const PartitionSet& given) { return find_positions(given); };
     hooks.before_revoking = [this] { static_cast<void>(commit()); };  // Without this commit, the next owner of the partitions would print some records again.
     member_.emplace(env_, config_.consumer, *config_.group, std::move(hooks));
   } else {
@@ -40,12 +40,12 @@ ClientResult<> RecordSource::begin() {
   return {};
 }
 
-ClientResult<Places> RecordSource::find_places(const PartitionSet& partitions) {
-  Places places;
-  for (const TopicPartition& partition : partitions) places[partition] = config_.from;
+ClientResult<Positions> RecordSource::find_positions(const PartitionSet& partitions) {
+  Positions positions;
+  for (const TopicPartition& partition : partitions) positions[partition] = config_.from;
   const Offsets offsets = TRY(member_->committed(partitions, session_.deadline(env_)));
-  for (const auto& [partition, offset] : offsets) places[partition] = Place::offset(offset);
-  return places;
+  for (const auto& [partition, offset] : offsets) positions[partition] = Position::offset(offset);
+  return positions;
 }
 
 ClientResult<Polled> RecordSource::poll(std::size_t records_max) {

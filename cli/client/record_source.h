@@ -17,7 +17,7 @@ class RecordSource {
   struct Config {
     client::ConsumerConfig consumer;
     std::optional<client::GroupConfig> group;
-    client::Place from;  // The start position. In a group, it applies only to partitions without a committed offset.
+    client::Position from;  // The start position. In a group, it applies only to partitions without a committed offset.
   };
 
   /// Requires: all arguments outlive this object.
@@ -38,7 +38,7 @@ class RecordSource {
 
  private:
   client::ClientResult<std::vector<TopicPartition>> partitions();
-  client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions);
+  client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   client::ClientResult<> commit();
 
   // Constant after construction.

@@ -138,7 +138,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
                     {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
                     {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
                     {"leaderless", view.leaderless},
-                    {"trouble", view.trouble.empty() ? ordered_json() : ordered_json(view.trouble)},
+                    {"trouble", view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
                     {"nodes", ordered_json::array()}};
 
   for (const auto& [id, node] : cluster.state().nodes) {
@@ -175,7 +175,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   }
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
-  if (!view.trouble.empty()) fmt::print("the leaders are unknown: {}\n", view.trouble);
+  if (!view.failure_reason.empty()) fmt::print("the leaders are unknown: {}\n", view.failure_reason);
 }
 
 Result<> status(const ClusterOptions& options) {

@@ -42,14 +42,14 @@ std::string bootstrap_of(const std::vector<Endpoint>& addresses) {
 ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file) {
   ClusterView view;
   if (addresses.empty()) {
-    view.trouble = "no broker runs";
+    view.failure_reason = "no broker runs";
     return view;
   }
   ClientSession session("cluster", {bootstrap_of(addresses), timeout_ms, client_file});
   session.run([&](Env& env) {
     Admin admin(env, session.cluster());
     const ClientResult<> looked = look(admin, session.deadline(env), view);
-    if (!looked) view.trouble = to_string(looked.error());
+    if (!looked) view.failure_reason = to_string(looked.error());
     return ExitCode::ok;
   });
   return view;

@@ -23,7 +23,7 @@ struct ClusterView {
   std::map<std::int32_t, BrokerShare> brokers;
   std::optional<std::int32_t> quorum_leader;
   std::int32_t leaderless = 0;  // The number of partitions without a leader.
-  std::string trouble;  // The reason why the view has no data, or empty if it has data.
+  std::string failure_reason;  // The reason why the view has no data, or empty if it has data.
 
   bool serves(std::int32_t broker) const {
     const auto found = brokers.find(broker);

@@ -91,7 +91,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
 
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, std::move(lock)));
   ClusterState& state = cluster->state_;
-  state.cluster_id = to_string(draw_uuid());
+  state.cluster_id = to_string(sample_uuid());
   state.first_port = plan.first_port;
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
@@ -117,7 +117,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   for (const auto& [id, node] : state.nodes)
     TRY(node.is_zookeeper ? cluster->zoo_cfg_of(node) : cluster->checked_properties_of(node));
 
-  TRY(write_key_file(key_file_in(directory), draw_key()));
+  TRY(write_key_file(key_file_in(directory), sample_key()));
   if (plan.is_secure) {
     std::vector<Endpoint> brokers;
     for (const auto& [id, node] : state.nodes) {
@@ -178,7 +178,7 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.id = state_.next_id++;
   node.is_controller = is_controller;
   node.votes_first = false;
-  node.directory_id = to_string(draw_uuid());
+  node.directory_id = to_string(sample_uuid());
   FreePorts free;
   for (const auto& [id, other] : state_.nodes)
     free.leave_out({other.listener.port, other.controller_listener.port, other.metrics_listener.port});
@@ -375,11 +375,11 @@ Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const st
     }
 
     const std::string lacks = missing(view);
-    if (view.trouble.empty() && lacks.empty()) return {};
+    if (view.failure_reason.empty() && lacks.empty()) return {};
     if (std::chrono::steady_clock::now() >= deadline) {
-      return Error(Errc::timed_out, view.trouble.empty()
+      return Error(Errc::timed_out, view.failure_reason.empty()
                                         ? fmt::format("after {} ms still not {}", timeout_ms, lacks)
-                                        : fmt::format("after {} ms no broker reports the cluster's state: {}", timeout_ms, view.trouble));
+                                        : fmt::format("after {} ms no broker reports the cluster's state: {}", timeout_ms, view.failure_reason));
     }
     std::this_thread::sleep_for(poll_interval);
   }

@@ -42,10 +42,10 @@ void Progress::show(std::uint64_t done, std::string_view note) {
   if (now < next_) return;
   next_ = now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
   const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", total_);
-  const std::string figures =
+  const std::string metrics =
       fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_, static_cast<double>(done) / seconds(), note);
   if (!terminal_) {
-    std::fprintf(stderr, "%s\n", figures.c_str());
+    std::fprintf(stderr, "%s\n", metrics.c_str());
     return;
   }
   std::string bar;
@@ -53,7 +53,7 @@ void Progress::show(std::uint64_t done, std::string_view note) {
     const std::uint64_t filled = std::min(done, total_) * bar_width / total_;
     bar = "[" + std::string(filled, '=') + std::string(bar_width - filled, ' ') + "] ";
   }
-  std::fprintf(stderr, "\r%s%s\033[K", bar.c_str(), figures.c_str());
+  std::fprintf(stderr, "\r%s%s\033[K", bar.c_str(), metrics.c_str());
   std::fflush(stderr);
 }
 

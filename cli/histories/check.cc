@@ -221,7 +221,7 @@ bool is_wrong(const Job& job) {
 }
 
 // Each file is checked in a separate process, because the check may crash.
-bool judge_all(std::vector<Job>& jobs, unsigned processes) {
+bool check_all(std::vector<Job>& jobs, unsigned processes) {
   jobs.front().task.show_progress = jobs.size() == 1;
   std::size_t done = 0;
   std::size_t wrong = 0;
@@ -236,7 +236,7 @@ bool judge_all(std::vector<Job>& jobs, unsigned processes) {
   const auto work = [&](std::uint64_t index) { return to_message(check_file(jobs[index].task)); };
   const bool started = harness::run_in_workers(
       {0, jobs.size() - 1}, processes, work,
-      {.on_answer = [&](std::uint64_t index, const std::string& answer) { settle(index, file_report_from(answer)); },
+      {.on_result = [&](std::uint64_t index, const std::string& response) { settle(index, file_report_from(response)); },
        .on_crash =
            [&](std::uint64_t index, const std::string& how) {
              FileReport report;
@@ -286,7 +286,7 @@ void print_text(const std::vector<Job>& jobs) {
     if (whole) {
       std::fprintf(to, "%s\n", job.report.text.c_str());
     } else {
-      std::printf("%s: %s\n", job.task.name().c_str(), outcome_text(job.report.outcome, job.report.harm).c_str());
+      std::printf("%s: %s\n", job.task.name().c_str(), outcome_text(job.report.outcome, job.report.impact).c_str());
     }
   }
   if (jobs.size() == 1 && !jobs.front().expected) return;
@@ -301,14 +301,14 @@ void print_text(const std::vector<Job>& jobs) {
 }
 
 bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
-  const auto drawn = std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
-  if (drawn == jobs.end()) {
+  const auto sampled = std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
+  if (sampled == jobs.end()) {
     std::fprintf(stderr, "%s: not written, there is no finding to draw\n", path.c_str());
     return true;
   }
   std::FILE* file = std::fopen(path.c_str(), "w");
   if (file == nullptr) return false;
-  const bool written = std::fputs(drawn->report.dot.c_str(), file) >= 0;
+  const bool written = std::fputs(sampled->report.dot.c_str(), file) >= 0;
   return (std::fclose(file) == 0) && written;
 }
 
@@ -343,10 +343,10 @@ std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
   std::vector<reports::TestCase> cases;
   for (const Job& job : jobs) {
     const FileReport& report = job.report;
-    const std::string found = fmt::format("{}{}{}", outcome_text(report.outcome, report.harm),
+    const std::string found = fmt::format("{}{}{}", outcome_text(report.outcome, report.impact),
                                           report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
     const Status wrong = job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
-    const Status right = report.harm.any() && !job.expected ? Status::harmed : Status::passed;
+    const Status right = report.impact.any() && !job.expected ? Status::affected : Status::passed;
     cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : right,
                      report.failures.empty() ? found : report.failures.front(),
                      job.expected ? mismatch(*job.expected, report) : found, report.text});
@@ -375,7 +375,7 @@ ExitCode check(const CheckOptions& options) {
   }
 
   const auto began = std::chrono::steady_clock::now();
-  if (!judge_all(*jobs, options.jobs)) {
+  if (!check_all(*jobs, options.jobs)) {
     std::fprintf(stderr, "not all histories were checked: no worker process is available\n");
     return ExitCode::internal;
   }

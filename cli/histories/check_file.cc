@@ -54,27 +54,27 @@ void limit_memory([[maybe_unused]] std::uint64_t bytes) {
 #endif
 }
 
-class Judge {
+class FileChecker {
  public:
-  explicit Judge(const FileTask& task) : task_(task), started_(std::chrono::steady_clock::now()) {}
+  explicit FileChecker(const FileTask& task) : task_(task), started_(std::chrono::steady_clock::now()) {}
 
   Result<FileReport> run() {
     const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(task_.paths, task_.format));
     name_ = input->name();
     const formats::Workload workload = TRY(choose_workload(*input));
-    judgement_.format = to_string(input->format());
-    TRY(judge(workload, *input));
+    outcome_.format = to_string(input->format());
+    TRY(check_workload(workload, *input));
     if (timed_out_)
       return out_of_reach(name_,
                           fmt::format("the time limit of {} s expired while the file was read", task_.timeout_ns / 1'000'000'000));
-    judgement_.unmet = unmet(task_.required, judgement_.verdict.vacuity);
+    outcome_.unmet = unmet(task_.required, outcome_.verdict.vacuity);
     if (!anything_succeeded()) doubt_ = "no read and no write succeeded, so the history proves nothing";
-    if (judgement_.verdict.outcome == checkers::Verdict::Outcome::valid && judgement_.unmet.empty() && !doubt_.empty()) {
-      judgement_.verdict.outcome = checkers::Verdict::Outcome::unknown;
-      judgement_.verdict.reason = doubt_;
+    if (outcome_.verdict.outcome == checkers::Verdict::Outcome::valid && outcome_.unmet.empty() && !doubt_.empty()) {
+      outcome_.verdict.outcome = checkers::Verdict::Outcome::unknown;
+      outcome_.verdict.reason = doubt_;
     }
-    FileReport report = report_of(name_, judgement_, seconds());
-    if (!task_.out.empty()) TRY(write_check_page(task_, judgement_, report, std::move(transcript_)));
+    FileReport report = report_of(name_, outcome_, seconds());
+    if (!task_.out.empty()) TRY(write_check_page(task_, outcome_, report, std::move(transcript_)));
     return report;
   }
 
@@ -87,8 +87,8 @@ class Judge {
   // Assign, seek and subscribe do not count, because a consumer performs them without the system
   // under test.
   bool anything_succeeded() const {
-    if (!judgement_.history) return judgement_.verdict.vacuity.ok > 0;
-    return std::ranges::any_of(judgement_.history->operations, [](const checkers::LogOperation& operation) {
+    if (!outcome_.history) return outcome_.verdict.vacuity.ok > 0;
+    return std::ranges::any_of(outcome_.history->operations, [](const checkers::LogOperation& operation) {
       using Kind = checkers::OperationKind;
       const bool local = operation.kind == Kind::assign || operation.kind == Kind::seek || operation.kind == Kind::subscribe;
       return operation.told() == checkers::Outcome::ok && !local;
@@ -108,8 +108,8 @@ class Judge {
     if (task_.initial && initial.misses(keys))
       return Error(Errc::invalid_argument, fmt::format("{}: --initial {}: the history has no such key", name_, *task_.initial));
     if (initial.empty()) return {};
-    judgement_.said.push_back("starts with   " + initial.text());
-    judgement_.extra["initial"] = initial.text();
+    outcome_.said.push_back("starts with   " + initial.text());
+    outcome_.extra["initial"] = initial.text();
     return {};
   }
 
@@ -121,19 +121,19 @@ class Judge {
     }
     if (task_.workload) return *task_.workload;
     const formats::Guess guess = TRY(input.guess_workload("give --model M, --log, --elle-list-append or --elle-register"));
-    judgement_.guessed = guess.reason;
+    outcome_.guessed = guess.reason;
     return *guess.workload;
   }
 
-  Result<> judge(const formats::Workload& workload, HistoryInput& input) {
+  Result<> check_workload(const formats::Workload& workload, HistoryInput& input) {
     if (const Result<> fits = check_fit(task_, workload); !fits)
       return Error(fits.error().code, name_ + ": " + fits.error().detail);
     switch (workload.kind) {
-      case WorkloadKind::log: return judge_log(input);
-      case WorkloadKind::model: return judge_model(workload.model, input);
-      case WorkloadKind::list_append: return judge_transactions(true, input);
-      case WorkloadKind::rw_register: return judge_transactions(false, input);
-      case WorkloadKind::messaging: return judge_messaging(workload.checker, input);
+      case WorkloadKind::log: return check_run_log(input);
+      case WorkloadKind::model: return check_model(workload.model, input);
+      case WorkloadKind::list_append: return check_transactions(true, input);
+      case WorkloadKind::rw_register: return check_transactions(false, input);
+      case WorkloadKind::messaging: return check_messaging(workload.checker, input);
     }
     return {};
   }
@@ -156,7 +156,7 @@ class Judge {
     return {};
   }
 
-  Result<> judge_log(HistoryInput& input) {
+  Result<> check_run_log(HistoryInput& input) {
     const std::unique_ptr<formats::LogConverter> converter =
         input.format() == formats::Format::jsonl ? formats::make_log_converter() : formats::make_kafka_converter();
     TRY(feed(*converter, input));
@@ -170,19 +170,19 @@ class Judge {
     promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
     if (promises->linearizable) promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
 
-    judgement_.checker = "log";
-    judgement_.verdict = checkers::judge_log(history, *promises);
+    outcome_.checker = "log";
+    outcome_.verdict = checkers::check_run_log(history, *promises);
     if (!task_.promises.texts.empty())
-      judgement_.said.push_back(fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
-    judgement_.details = reports::findings_text(judgement_.verdict, &history);
-    if (task_.picture && !judgement_.verdict.findings.empty()) {
-      judgement_.dot = reports::spacetime_dot(history, judgement_.verdict.findings.front());
+      outcome_.said.push_back(fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
+    outcome_.details = reports::findings_text(outcome_.verdict, &history);
+    if (task_.picture && !outcome_.verdict.findings.empty()) {
+      outcome_.dot = reports::spacetime_dot(history, outcome_.verdict.findings.front());
     }
-    judgement_.history = std::move(history);
+    outcome_.history = std::move(history);
     return {};
   }
 
-  Result<> judge_model(formats::Model model, HistoryInput& input) {
+  Result<> check_model(formats::Model model, HistoryInput& input) {
     formats::InitialValues initial = TRY(given_initial());
     formats::OperationConverter converter(model, std::move(initial));
     TRY(feed(converter, input));
@@ -195,11 +195,11 @@ class Judge {
     options.keep_going = [this] { return !time_is_over(); };
     const linearizability::Result result = formats::check(read, options);
 
-    judgement_.checker = fmt::format("model {}, linearizable", to_string(model));
-    judgement_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));
-    judgement_.verdict.vacuity = read.vacuity;
-    judgement_.said.push_back(fmt::format("decided by    {}", result.algorithm));
-    judgement_.extra["linearizability"] = reports::linearizability_json(result);
+    outcome_.checker = fmt::format("model {}, linearizable", to_string(model));
+    outcome_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));
+    outcome_.verdict.vacuity = read.vacuity;
+    outcome_.said.push_back(fmt::format("decided by    {}", result.algorithm));
+    outcome_.extra["linearizability"] = reports::linearizability_json(result);
     if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
       doubt_ = fmt::format("no read has looked at {}{} since elements were added, so it is unknown whether they are there",
                            sets.front().empty() ? "the set" : "set " + sets.front(),
@@ -208,26 +208,26 @@ class Judge {
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
 
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
-      judgement_.said.emplace_back("starts with   nothing; --initial VALUE changes that");
-    if (model == formats::Model::queue && !judgement_.guessed.empty())
-      judgement_.said.emplace_back("order         first in, first out; --model total-queue or unordered-queue allows any");
-    judgement_.details = reports::findings_text(judgement_.verdict, nullptr) + witness_text(result);
-    if (task_.picture) judgement_.dot = reports::lanes_dot(result);
+      outcome_.said.emplace_back("starts with   nothing; --initial VALUE changes that");
+    if (model == formats::Model::queue && !outcome_.guessed.empty())
+      outcome_.said.emplace_back("order         first in, first out; --model total-queue or unordered-queue allows any");
+    outcome_.details = reports::findings_text(outcome_.verdict, nullptr) + witness_text(result);
+    if (task_.picture) outcome_.dot = reports::lanes_dot(result);
     return {};
   }
 
-  Result<> judge_messaging(messaging::Checker checker, HistoryInput& input) {
+  Result<> check_messaging(messaging::Checker checker, HistoryInput& input) {
     formats::InitialValues initial = TRY(given_initial());
     formats::MessagingConverter converter(checker, std::move(initial));
     TRY(feed(converter, input));
     if (timed_out_) return {};
-    if (!converter.initial().empty()) judgement_.said.push_back("starts with   " + converter.initial().text());
-    judgement_.checker = to_string(checker);
-    add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated), judgement_);
+    if (!converter.initial().empty()) outcome_.said.push_back("starts with   " + converter.initial().text());
+    outcome_.checker = to_string(checker);
+    add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated), outcome_);
     return {};
   }
 
-  Result<> judge_transactions(bool lists, HistoryInput& input) {
+  Result<> check_transactions(bool lists, HistoryInput& input) {
     formats::InitialValues initial = TRY(given_initial());
     formats::TransactionConverter converter(lists, std::move(initial));
     TRY(feed(converter, input));
@@ -243,10 +243,10 @@ class Judge {
     options.out_of_budget = [this] { return time_is_over(); };
     const transactions::TransactionVerdict result = check_level(read.history, options);
 
-    judgement_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
-    judgement_.verdict = result.verdict;
-    judgement_.verdict.vacuity = read.vacuity;
-    for (checkers::Finding& finding : judgement_.verdict.findings) {
+    outcome_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
+    outcome_.verdict = result.verdict;
+    outcome_.verdict.vacuity = read.vacuity;
+    for (checkers::Finding& finding : outcome_.verdict.findings) {
       for (std::uint32_t& operation : finding.witness) operation = read.history.transactions[operation].source;
     }
 
@@ -254,23 +254,23 @@ class Judge {
       std::string levels;
       for (const transactions::ConsistencyLevel level : result.ruled_out)
         levels += fmt::format("{}{}", levels.empty() ? "" : ", ", to_string(level));
-      judgement_.said.push_back("rules out     " + levels + ", and all stronger levels");
-      judgement_.extra["ruled_out"] = levels;
+      outcome_.said.push_back("rules out     " + levels + ", and all stronger levels");
+      outcome_.extra["ruled_out"] = levels;
     }
 
-    judgement_.extra["cycles"] = nlohmann::ordered_json::array();
+    outcome_.extra["cycles"] = nlohmann::ordered_json::array();
     for (const transactions::Cycle& cycle : result.cycles) {
-      judgement_.extra["cycles"].push_back(nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));
+      outcome_.extra["cycles"].push_back(nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));
     }
-    judgement_.details = reports::findings_text(result.verdict, nullptr);
-    if (task_.picture && !result.cycles.empty()) judgement_.dot = cycle_dot(read.history, result.cycles.front());
+    outcome_.details = reports::findings_text(result.verdict, nullptr);
+    if (task_.picture && !result.cycles.empty()) outcome_.dot = cycle_dot(read.history, result.cycles.front());
     return {};
   }
 
   const FileTask& task_;
   std::string name_;
   const std::chrono::steady_clock::time_point started_;
-  Judgement judgement_;
+  CheckOutcome outcome_;
   Transcript transcript_;
   std::string doubt_;  // The reason why the history cannot be called valid although it has no finding.
   bool timed_out_ = false;
@@ -281,7 +281,7 @@ class Judge {
 FileReport check_file(const FileTask& task) {
   limit_memory(task.memory_bytes);
   try {
-    const Result<FileReport> report = Judge(task).run();
+    const Result<FileReport> report = FileChecker(task).run();
     if (report) return *report;
     return bad_input(task.name(), report.error().detail);
   } catch (const std::bad_alloc&) {

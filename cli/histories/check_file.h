@@ -46,7 +46,7 @@ struct FileReport {
   std::vector<std::string> failures;  // The names of the anomalies that make the history invalid.
   std::string text;  // The report for a terminal.
   std::string json;  // The report as one JSON object.
-  checkers::Harm harm;
+  checkers::Impact impact;
   std::string dot;  // The graph of the first finding, if it was requested.
 };
 
@@ -55,7 +55,7 @@ std::string_view to_string(FileReport::Outcome outcome);
 
 /// Returns the outcome for people, with the impact: "invalid: 3 of 10 acknowledged records are
 /// gone".
-std::string outcome_text(FileReport::Outcome outcome, const checkers::Harm& harm);
+std::string outcome_text(FileReport::Outcome outcome, const checkers::Impact& impact);
 
 /// Never fails. Any problem with the file is described in the report.
 FileReport check_file(const FileTask& task);

@@ -29,7 +29,7 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history, const check
       std::ranges::any_of(history.operations, [](const checkers::LogOperation& done) { return done.completed != Time{}; });
   if (diagram.has_clock) diagram.faults = history.faults;
   set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
-  diagram.group = reports::group_story(diagram, history, reports::group_of(finding), finding.subject.name);
+  diagram.group = reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
   return diagram;
 }
 
@@ -91,28 +91,28 @@ reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && 
   return diagram;
 }
 
-Result<> write_check_page(const FileTask& task, const Judgement& judgement, const FileReport& report, Transcript transcript) {
-  const checkers::Verdict& verdict = judgement.verdict;
+Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome, const FileReport& report, Transcript transcript) {
+  const checkers::Verdict& verdict = check_outcome.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
 
   reports::Diagram diagram =
-      judgement.history ? diagram_of_log(*judgement.history, finding) : std::move(transcript).diagram(finding.witness);
+      check_outcome.history ? diagram_of_log(*check_outcome.history, finding) : std::move(transcript).diagram(finding.witness);
   diagram.cycle = finding.cycle;
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
 
   reports::Summary summary{.name = task.name(),
                            .verdict = std::string(to_string(report.outcome)),
                            .headline = "The history keeps every promise that was checked",
-                           .details = judgement.details,
+                           .details = check_outcome.details,
                            .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
-                           .settings = {judgement.checker},
+                           .settings = {check_outcome.checker},
                            .command = task.command,
                            .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
-  if (!judgement.unmet.empty()) summary.headline = "Not enough was tested: " + judgement.unmet.front();
+  if (!check_outcome.unmet.empty()) summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
   if (report.outcome == FileReport::Outcome::unknown) summary.headline = "There is no verdict: " + verdict.reason;
-  if (broken) set_finding(summary, finding, judgement.history ? &*judgement.history : nullptr);
-  set_harm(summary, verdict.harm);
+  if (broken) set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);
+  set_impact(summary, verdict.impact);
   summary.explanation.chain = witness_chain(diagram);
 
   return harness::save_output(task.out + "/report.html", page_html(summary, diagram));

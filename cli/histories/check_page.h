@@ -41,6 +41,6 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history, const check
 
 /// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
 /// io_error.
-Result<> write_check_page(const FileTask& task, const Judgement& judgement, const FileReport& report, Transcript transcript);
+Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome, const FileReport& report, Transcript transcript);
 
 }  // namespace faultline::cli

@@ -30,29 +30,29 @@ std::string tested_text(const checkers::Vacuity& did) {
   return text;
 }
 
-Outcome outcome_of(const Judgement& judgement) {
+Outcome outcome_of(const CheckOutcome& check_outcome) {
   using Verdict = checkers::Verdict;
-  if (judgement.verdict.outcome == Verdict::Outcome::invalid) return Outcome::invalid;
-  if (judgement.verdict.outcome == Verdict::Outcome::unknown) return Outcome::unknown;
-  return judgement.unmet.empty() ? Outcome::valid : Outcome::invalid;
+  if (check_outcome.verdict.outcome == Verdict::Outcome::invalid) return Outcome::invalid;
+  if (check_outcome.verdict.outcome == Verdict::Outcome::unknown) return Outcome::unknown;
+  return check_outcome.unmet.empty() ? Outcome::valid : Outcome::invalid;
 }
 
-std::string prose_of(const std::string& path, const Judgement& judgement, double seconds) {
-  const checkers::Verdict& verdict = judgement.verdict;
-  std::string text = fmt::format("{}: {}\n", path, outcome_text(outcome_of(judgement), verdict.harm));
-  text += fmt::format("  checked as    {}, format {}{}\n", judgement.checker, judgement.format,
-                      judgement.guessed.empty() ? "" : fmt::format(" (detected from the file: {})", judgement.guessed));
-  for (const std::string& line : judgement.said) text += fmt::format("  {}\n", line);
+std::string prose_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
+  const checkers::Verdict& verdict = check_outcome.verdict;
+  std::string text = fmt::format("{}: {}\n", path, outcome_text(outcome_of(check_outcome), verdict.impact));
+  text += fmt::format("  checked as    {}, format {}{}\n", check_outcome.checker, check_outcome.format,
+                      check_outcome.guessed.empty() ? "" : fmt::format(" (detected from the file: {})", check_outcome.guessed));
+  for (const std::string& line : check_outcome.said) text += fmt::format("  {}\n", line);
   if (verdict.outcome == checkers::Verdict::Outcome::unknown) text += fmt::format("  unknown       {}\n", verdict.reason);
   std::string counts;
   for (const checkers::AnomalyCount& entry : verdict.counts) {
     counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count, entry.failure ? "" : " (allowed)");
   }
   text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
-  text += judgement.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
+  text += check_outcome.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
   text += fmt::format("  took          {:.3f} s\n", seconds);
-  for (const std::string& line : judgement.unmet) text += fmt::format("  not enough was tested: {}\n", line);
-  if (!judgement.details.empty()) text += "\n" + judgement.details;
+  for (const std::string& line : check_outcome.unmet) text += fmt::format("  not enough was tested: {}\n", line);
+  if (!check_outcome.details.empty()) text += "\n" + check_outcome.details;
   return text;
 }
 
@@ -69,49 +69,49 @@ std::string_view to_string(Outcome outcome) {
   return "";
 }
 
-std::string outcome_text(Outcome outcome, const checkers::Harm& harm) {
-  return verdict_text(to_string(outcome), harm) + (harm.any() ? ": " + harm_text(harm) : "");
+std::string outcome_text(Outcome outcome, const checkers::Impact& impact) {
+  return verdict_text(to_string(outcome), impact) + (impact.any() ? ": " + impact_text(impact) : "");
 }
 
-void add_messaging_report(messaging::Report report, Judgement& judgement) {
+void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome) {
   std::vector<std::string> counts;
   for (const messaging::Count& each : report.counts) {
     counts.push_back(fmt::format("{} {}", each.name, each.count));
-    judgement.extra["counts"][std::string(each.name)] = each.count;
+    check_outcome.extra["counts"][std::string(each.name)] = each.count;
   }
-  if (!counts.empty()) judgement.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
+  if (!counts.empty()) check_outcome.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
 
   for (const messaging::Latencies& latencies : report.latencies) {
     std::vector<std::string> quantiles;
     for (std::size_t i = 0; i < latencies.quantiles.size(); ++i) {
       const std::string quantile = fmt::format("p{}", messaging::latency_percents[i]);
       quantiles.push_back(fmt::format("{} {} ms", quantile, latencies.quantiles[i] / 1ms));
-      judgement.extra["latencies_ns"][std::string(latencies.name)][quantile] = latencies.quantiles[i].count();
+      check_outcome.extra["latencies_ns"][std::string(latencies.name)][quantile] = latencies.quantiles[i].count();
     }
-    judgement.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name), fmt::join(quantiles, ", ")));
+    check_outcome.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name), fmt::join(quantiles, ", ")));
   }
 
-  judgement.extra["harm"] = report.verdict.harm;
-  judgement.details = reports::findings_text(report.verdict, nullptr);
-  judgement.verdict = std::move(report.verdict);
+  check_outcome.extra["harm"] = report.verdict.impact;
+  check_outcome.details = reports::findings_text(report.verdict, nullptr);
+  check_outcome.verdict = std::move(report.verdict);
 }
 
-FileReport report_of(const std::string& path, const Judgement& judgement, double seconds) {
+FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
   FileReport report;
-  report.outcome = outcome_of(judgement);
-  for (const checkers::AnomalyCount& entry : judgement.verdict.counts) {
+  report.outcome = outcome_of(check_outcome);
+  for (const checkers::AnomalyCount& entry : check_outcome.verdict.counts) {
     if (entry.failure) report.failures.push_back(entry.anomaly);
   }
-  report.text = prose_of(path, judgement, seconds);
-  report.dot = judgement.dot;
-  report.harm = judgement.verdict.harm;
-  ordered_json json{{"file", path}, {"format", judgement.format}, {"checker", judgement.checker}};
-  if (!judgement.guessed.empty()) json["guessed_from"] = judgement.guessed;
-  json.update(reports::verdict_json(judgement.verdict, judgement.history ? &*judgement.history : nullptr));
+  report.text = prose_of(path, check_outcome, seconds);
+  report.dot = check_outcome.dot;
+  report.impact = check_outcome.verdict.impact;
+  ordered_json json{{"file", path}, {"format", check_outcome.format}, {"checker", check_outcome.checker}};
+  if (!check_outcome.guessed.empty()) json["guessed_from"] = check_outcome.guessed;
+  json.update(reports::verdict_json(check_outcome.verdict, check_outcome.history ? &*check_outcome.history : nullptr));
   json["verdict"] = to_string(report.outcome);
-  if (judgement.history) json["harm"] = report.harm;
-  if (!judgement.unmet.empty()) json["unmet"] = judgement.unmet;
-  json.update(judgement.extra);
+  if (check_outcome.history) json["harm"] = report.impact;
+  if (!check_outcome.unmet.empty()) json["unmet"] = check_outcome.unmet;
+  json.update(check_outcome.extra);
   report.json = reports::json_text(json);
   return report;
 }
@@ -137,7 +137,7 @@ std::string to_message(const FileReport& report) {
                                          {"failures", report.failures},
                                          {"text", report.text},
                                          {"json", report.json},
-                                         {"harm", report.harm},
+                                         {"harm", report.impact},
                                          {"dot", report.dot}});
 }
 
@@ -148,7 +148,7 @@ FileReport file_report_from(const std::string& message) {
   json.at("failures").get_to(report.failures);
   json.at("text").get_to(report.text);
   json.at("json").get_to(report.json);
-  json.at("harm").get_to(report.harm);
+  json.at("harm").get_to(report.impact);
   json.at("dot").get_to(report.dot);
   return report;
 }

@@ -14,7 +14,7 @@
 namespace faultline::cli {
 
 /// The result of checking a history, before it is formatted.
-struct Judgement {
+struct CheckOutcome {
   std::string format;
   std::string checker;  // "log", "register, linearizable", "elle-list-append, strict-serializable"
   std::string guessed;  // The reason why this checker was chosen, or empty if the user named the checker.
@@ -27,11 +27,11 @@ struct Judgement {
   std::string dot;
 };
 
-/// Puts the verdict, the counts and the latencies of `report` into `judgement`.
-void add_messaging_report(messaging::Report report, Judgement& judgement);
+/// Puts the verdict, the counts and the latencies of `report` into `check_outcome`.
+void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome);
 
 /// Builds the report for the file `path`. `seconds` is the duration of the check.
-FileReport report_of(const std::string& path, const Judgement& judgement, double seconds);
+FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds);
 
 /// Returns the report of a file that could not be checked at all.
 FileReport bad_input(const std::string& path, const std::string& problem);

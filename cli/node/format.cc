@@ -21,7 +21,7 @@ namespace {
 Result<Uuid> directory_id_of(const FormatOptions& options, const raft::VoterSet& voters) {
   const raft::Voter* voter = voters.find(raft::NodeId(options.node_id));
   if (options.directory_id.empty()) {
-    if (voter == nullptr) return draw_uuid();
+    if (voter == nullptr) return sample_uuid();
     return Uuid::of(voter->key.directory.high, voter->key.directory.low);
   }
   const Result<Uuid> id = parse_uuid(options.directory_id);
@@ -55,7 +55,7 @@ Result<int> format_further(const std::vector<std::string_view>& paths, StorageFo
   storage.holds_metadata = false;
   int count = 0;
   for (std::size_t i = 1; i < paths.size(); ++i) {
-    storage.directory_id = draw_uuid();
+    storage.directory_id = sample_uuid();
     const Result<> done = format_directory(std::string(paths[i]), storage);
     if (!done && done.error() == Errc::already_exists) continue;
     if (!done) return Error(done.error().code, fmt::format("{}: {}", paths[i], to_string(done.error())));
@@ -67,7 +67,7 @@ Result<int> format_further(const std::vector<std::string_view>& paths, StorageFo
 
 }  // namespace
 
-Uuid draw_uuid() {
+Uuid sample_uuid() {
   std::random_device device;
   const auto word = [&] {
     const std::uint64_t high = device();
@@ -117,7 +117,7 @@ ExitCode format(const FormatOptions& options) {
   const std::string own_key_file = key_file_in(first);
   Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
-  if (makes_key) key = draw_key();
+  if (makes_key) key = sample_key();
   if (!key) return fail(key.error(), ExitCode::usage);
 
   const Result<> formatted = format_directory(first, *storage, options.first_users);

@@ -29,6 +29,6 @@ ExitCode format(const FormatOptions& options);
 Result<> format_directory(const std::string& path, StorageFormat format, const std::vector<std::string>& first_users = {});
 
 /// Returns a random id for a directory or a cluster.
-Uuid draw_uuid();
+Uuid sample_uuid();
 
 }  // namespace faultline::cli

@@ -47,7 +47,7 @@ ExitCode change_key(const KeyOptions& options, bool uses_it) {
 
 ExitCode create_key(const KeyOptions& options) {
   if (std::filesystem::exists(options.file)) return key_failure(options.file + " exists already", ExitCode::failed);
-  const Result<> written = write_key_file(options.file, draw_key());
+  const Result<> written = write_key_file(options.file, sample_key());
   if (!written) return key_failure(written.error().detail, ExitCode::failed);
   fmt::print("{} is a new cluster key\n", options.file);
   return ExitCode::ok;

@@ -64,7 +64,7 @@ bool sync_and_close(int descriptor) {
 
 std::string key_file_in(const std::string& directory) { return directory + "/cluster.key"; }
 
-ClusterKey draw_key() {
+ClusterKey sample_key() {
   ClusterKey key;
   ENSURE(::getentropy(key.secret.data(), key.secret.size()) == 0);
   return key;

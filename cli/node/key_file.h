@@ -19,7 +19,7 @@ namespace faultline::cli {
 std::string key_file_in(const std::string& directory);
 
 /// Generates a new key from the kernel's random numbers.
-ClusterKey draw_key();
+ClusterKey sample_key();
 
 /// Errors: not_found, io_error, malformed. An error names the file, but never shows its contents.
 Result<ClusterKey> read_key_file(const std::string& path);

@@ -26,7 +26,7 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
 
   failure.rule = summary->anomaly;
   failure.origin = summary->origin;
-  failure.harm_as_found = summary->harm_as_found;
+  failure.impact_as_found = summary->impact_as_found;
   failure.needs = summary->needs;
   // A different build may produce a different run from the same seed.
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;

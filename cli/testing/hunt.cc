@@ -151,13 +151,13 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
 }
 
 // Prefixes the text about the violated rule with the run's impact.
-std::string after_harm(const harness::Cause& cause, const std::string& text) {
-  return cause.harm.any() ? harm_text(cause.harm) + "; " + text : text;
+std::string after_impact(const harness::Cause& cause, const std::string& text) {
+  return cause.impact.any() ? impact_text(cause.impact) + "; " + text : text;
 }
 
 void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
   fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
-             after_harm(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.profile, cause.strategy);
+             after_impact(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
   if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
@@ -170,7 +170,7 @@ std::string probes_text(const harness::Tally& tally) {
 }
 
 void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder, bool cut_short) {
-  if (tally.harm.any()) fmt::print("{}\n", tally.headline());
+  if (tally.impact.any()) fmt::print("{}\n", tally.headline());
   fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs, tally.seconds,
              tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
   std::vector<reports::Row> conditions;
@@ -197,13 +197,13 @@ std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std
   if (tally.causes.empty() && tally.runs == tally.vacuous)
     return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
   if (tally.causes.empty())
-    return {{.name = "hunt", .status = tally.harm.any() ? Status::harmed : Status::passed, .message = tally.headline()}};
+    return {{.name = "hunt", .status = tally.impact.any() ? Status::affected : Status::passed, .message = tally.headline()}};
   std::vector<reports::TestCase> cases;
   for (const harness::Cause& cause : tally.causes) {
     cases.push_back({.name = cause.symptoms.front(),
                      .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
                      .type = cause.rule,
-                     .message = after_harm(cause, cause.sentence),
+                     .message = after_impact(cause, cause.sentence),
                      .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
   }
   return cases;

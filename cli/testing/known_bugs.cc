@@ -127,8 +127,8 @@ class BugTester {
     };
     harness::run_in_workers(
         seeds, jobs_, work,
-        {.on_answer = [&](std::uint64_t,
-                          const std::string& answer) { reports.push_back(harness::seed_report_from_json(answer)); },
+        {.on_result = [&](std::uint64_t,
+                          const std::string& response) { reports.push_back(harness::seed_report_from_json(response)); },
          .on_crash = [&](std::uint64_t seed,
                          std::string how) { reports.push_back(harness::report_of_crash(seed, std::move(how))); },
          .on_tick = [] {},

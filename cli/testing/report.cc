@@ -75,7 +75,7 @@ Result<std::string> index_report(const ReportOptions& options) {
   std::vector<std::string> objects;
   std::vector<reports::TestCase> cases;
   for (const auto& [path, summary] : entries) {
-    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(), verdict_text(summary.verdict, summary.harm),
+    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(), verdict_text(summary.verdict, summary.impact),
                          summary.headline);
     objects.push_back(summary_json(summary));
     cases.push_back(test_case_of(summary));

@@ -211,7 +211,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
 
   const bool started = harness::run_in_workers(
       input.seeds, options.jobs, work,
-      {.on_answer = [&](std::uint64_t, const std::string& answer) { campaign.add(harness::seed_report_from_json(answer)); },
+      {.on_result = [&](std::uint64_t, const std::string& response) { campaign.add(harness::seed_report_from_json(response)); },
        .on_crash = [&](std::uint64_t seed, std::string how) { campaign.add(harness::report_of_crash(seed, std::move(how))); },
        .on_tick =
            [&] {
@@ -238,7 +238,7 @@ bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode
 // Investigates the seed that is shown, and writes the files that are asked for. `json` gets the results too.
 RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals, nlohmann::ordered_json& json) {
   const harness::Campaign& campaign = totals.campaign;
-  RunOutput output{.figures = campaign.rows(totals.seconds)};
+  RunOutput output{.metrics = campaign.rows(totals.seconds)};
   output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_page(input.failure, campaign.report(input.failure.seed));
@@ -297,7 +297,7 @@ std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInpu
 
 ExitCode run_one(const RunOptions& options, const RunInput& input) {
   const harness::Scenario& scenario = input.failure.scenario;
-  if (options.live) print_at_once(options, drawn_text(scenario, input.seeds.first) + "\n");
+  if (options.live) print_at_once(options, sampled_text(scenario, input.seeds.first) + "\n");
   std::optional<Interruption> interruption;
   if (input.seeds.size() > 1) interruption.emplace();
   const std::optional<RunTotals> totals = run_seeds(options, input, interruption);
@@ -310,7 +310,7 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   if (has_campaign_page(options, input))
     output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals, false)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
-    output.details.insert(0, "\n" + drawn_text(scenario, input.seeds.first));
+    output.details.insert(0, "\n" + sampled_text(scenario, input.seeds.first));
 
   output.print(stream_for_people(options), options.verbose);
   if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
@@ -364,7 +364,7 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       command = command_for_terminal(options, input, shown != nullptr ? shown->seed : input.seeds.first);
     worst = harness::worse_of(worst, code);
     as_expected += code == ExitCode::ok ? 1 : 0;
-    with_loss += campaign.harm().any() ? 1 : 0;
+    with_loss += campaign.impact().any() ? 1 : 0;
     seconds += totals->seconds;
 
     if (totals->interrupted) {

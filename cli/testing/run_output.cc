@@ -55,12 +55,12 @@ std::string shortened(const std::string& cause, std::size_t max_lines) {
   return fmt::format("{}", fmt::join(events, ""));
 }
 
-std::string fault_rates(const harness::Scenario& drawn) {
+std::string fault_rates(const harness::Scenario& sampled) {
   std::map<std::string_view, int> counts;
-  for (const harness::FaultSpec& fault : drawn.faults) ++counts[harness::info_of(fault.kind).name];
+  for (const harness::FaultSpec& fault : sampled.faults) ++counts[harness::info_of(fault.kind).name];
   std::vector<std::string> rates;
   for (const auto& [kind, count] : counts) {
-    const double every = std::chrono::duration<double>(drawn.duration / count).count();
+    const double every = std::chrono::duration<double>(sampled.duration / count).count();
     rates.push_back(count == 1 ? fmt::format("1 {}", kind) : fmt::format("{} {} (every {:.1f} s)", count, kind, every));
   }
   return rates.empty() ? "none" : fmt::format("{}", fmt::join(rates, ", "));
@@ -74,18 +74,18 @@ std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
   if (code == ExitCode::ok || code == ExitCode::interrupted)
     colour = code == ExitCode::ok && campaign.seed_to_show() == nullptr ? Colour::green : Colour::yellow;
   const harness::Campaign::Verdict verdict = campaign.verdict();
-  return coloured(to, colour, verdict.word) + ": " + verdict.figures;
+  return coloured(to, colour, verdict.word) + ": " + verdict.metrics;
 }
 
-std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed) {
-  const harness::Scenario drawn = harness::draw(scenario, seed).scenario;
-  const harness::Topology topology = harness::topology_of(drawn);
-  std::vector<reports::Row> rows = drawn.system->setup_rows(drawn);
+std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed) {
+  const harness::Scenario sampled = harness::sample(scenario, seed).scenario;
+  const harness::Topology topology = harness::topology_of(sampled);
+  std::vector<reports::Row> rows = sampled.system->setup_rows(sampled);
   rows.insert(rows.begin(), reports::list_row("servers", topology.servers));
   rows.push_back(reports::list_row("clients", topology.clients));
-  rows.push_back(reports::list_row("settings", drawn.system->settings_in_words(drawn)));
-  rows.push_back({"faults", fault_rates(drawn)});
-  return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, drawn.name, harness::format_duration(drawn.duration),
+  rows.push_back(reports::list_row("settings", sampled.system->settings_in_words(sampled)));
+  rows.push_back({"faults", fault_rates(sampled)});
+  return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, sampled.name, harness::format_duration(sampled.duration),
                      reports::rows_text(rows));
 }
 
@@ -107,7 +107,7 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
 
 void RunOutput::print(std::FILE* to, bool verbose) const {
   std::vector<reports::Row> rows;
-  for (const reports::Row& row : figures) {
+  for (const reports::Row& row : metrics) {
     if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : clipped(row.text)});
   }
   for (const reports::Row& row : conditions) rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});

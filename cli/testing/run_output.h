@@ -19,11 +19,11 @@ namespace faultline::cli {
 std::string verdict_line(std::FILE* to, const harness::Campaign& campaign);
 
 /// Describes the values sampled for one seed: the system's setup and the fault rates.
-std::string drawn_text(const harness::Scenario& scenario, std::uint64_t seed);
+std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed);
 
 /// The output after the first line.
 struct RunOutput {
-  std::vector<reports::Row> figures{};
+  std::vector<reports::Row> metrics{};
   std::vector<reports::Row> conditions{};  // The rows from System::conditions(). They are shortened only to make space for a cause.
   std::vector<reports::Row> notes{};       // Notes contain file names, so they are never shortened.
   // The following are about the seed that is shown, and empty if there is none.

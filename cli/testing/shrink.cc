@@ -80,9 +80,9 @@ Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::strin
 std::string shrunk_text(const ShrunkFile& result) {
   const harness::Shrunk& shrunk = result.shrunk;
   std::string text;
-  if (shrunk.harm_before.any()) {
-    text = fmt::format("{}; after shrinking {}\n", harm_text(shrunk.harm_before),
-                       shrunk.harm.any() ? harm_text(shrunk.harm) : "none");
+  if (shrunk.impact_before.any()) {
+    text = fmt::format("{}; after shrinking {}\n", impact_text(shrunk.impact_before),
+                       shrunk.impact.any() ? impact_text(shrunk.impact) : "none");
   }
   text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
                       shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.runs, result.seconds,
@@ -99,8 +99,8 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
   const harness::Shrunk& shrunk = result.shrunk;
   nlohmann::ordered_json json{{"scenario", shrunk.scenario.name}, {"rule", shrunk.rule}};
   if (!shrunk.crash.empty()) json["crash"] = shrunk.crash;
-  json["harm_as_found"] = shrunk.harm_before;
-  json["harm"] = shrunk.harm;
+  json["harm_as_found"] = shrunk.impact_before;
+  json["harm"] = shrunk.impact;
   json["minimal"] = shrunk.minimal;
   json["needs"] = shrunk.needs;
   json["faults_before"] = shrunk.faults_before;

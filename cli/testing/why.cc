@@ -52,7 +52,7 @@ std::string explained_json(const harness::Failure& failure) {
                               {"scenario", harness::write_scenario(failure.scenario)},
                               {"seed", failure.seed},
                               {"explanation", summary.at("explanation")}};
-  if (failure.harm_as_found) json["harm_as_found"] = *failure.harm_as_found;
+  if (failure.impact_as_found) json["harm_as_found"] = *failure.impact_as_found;
   return reports::json_text(json, 2);
 }
 
@@ -86,8 +86,8 @@ ExitCode why(const WhyOptions& options) {
   if (options.json) {
     fmt::print("{}\n", explained_json(*failure));
   } else {
-    if (const std::optional<checkers::Harm>& harm = failure->harm_as_found; harm && harm->any())
-      fmt::print("{}\n", harm_text(*harm));
+    if (const std::optional<checkers::Impact>& impact = failure->impact_as_found; impact && impact->any())
+      fmt::print("{}\n", impact_text(*impact));
     fmt::print("{}{} experiments with seed {}{}.\n\n{}",
                explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure),
                explanation.runs, failure->seed, explanation.complete ? "" : "; stopped before the end (--budget)",

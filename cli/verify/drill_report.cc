@@ -21,15 +21,15 @@
 namespace faultline::cli {
 namespace {
 
-class DrillJudge {
+class DrillChecker {
  public:
-  DrillJudge(const VerifyOptions& options, Drill drill) : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
+  DrillChecker(const VerifyOptions& options, Drill drill) : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
 
   Result<DrillReport> run() {
-    TRY(judge());
+    TRY(check());
     service_ = checkers::measure_service(history(), drill_.load_end);
     outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
-    report_ = report_of(options_.history_file(), judgement_, 0);
+    report_ = report_of(options_.history_file(), outcome_, 0);
     return DrillReport{exit_code(), text(), json(), page()};
   }
 
@@ -50,7 +50,7 @@ class DrillJudge {
   }
   static std::int64_t in_ns(Time time) { return time.time_since_epoch().count(); }
 
-  const checkers::LogHistory& history() const { return *judgement_.history; }
+  const checkers::LogHistory& history() const { return *outcome_.history; }
 
   std::vector<std::string> promised() const {
     std::vector<std::string> texts = options_.promised;
@@ -65,21 +65,21 @@ class DrillJudge {
   // Without idempotence a retry may append a record again.
   bool tolerates_duplicates() const { return plan_.acks != checkers::Acks::all; }
 
-  Result<> judge() {
+  Result<> check() {
     GivenPromises given;
     for (const std::string& text : promised()) TRY(add_promise(text, given));
     checkers::LogPromises promises = TRY(promises_for(drill_.history, given));
     promises.dependencies = checkers::Dependencies::reads;
     if (tolerates_duplicates()) promises.tolerated.emplace_back(checkers::anomaly::duplicate);
     if (promises.linearizable) promises.linearizable->duplicates_allowed = tolerates_duplicates();
-    judgement_.format = "jsonl";
-    judgement_.checker = "log";
-    judgement_.verdict = checkers::judge_log(drill_.history, promises);
-    judgement_.history = std::move(drill_.history);
-    judgement_.details = reports::findings_text(judgement_.verdict, &history());
-    if (const std::string reason = doubt(); !reason.empty() && judgement_.verdict.outcome == Outcome::valid) {
-      judgement_.verdict.outcome = Outcome::unknown;
-      judgement_.verdict.reason = reason;
+    outcome_.format = "jsonl";
+    outcome_.checker = "log";
+    outcome_.verdict = checkers::check_run_log(drill_.history, promises);
+    outcome_.history = std::move(drill_.history);
+    outcome_.details = reports::findings_text(outcome_.verdict, &history());
+    if (const std::string reason = doubt(); !reason.empty() && outcome_.verdict.outcome == Outcome::valid) {
+      outcome_.verdict.outcome = Outcome::unknown;
+      outcome_.verdict.reason = reason;
     }
     return {};
   }
@@ -102,9 +102,9 @@ class DrillJudge {
   bool fault_failed() const { return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty(); }
 
   ExitCode exit_code() const {
-    if (judgement_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
+    if (outcome_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
     if (is_cut_short()) return ExitCode::interrupted;
-    return judgement_.verdict.outcome == Outcome::unknown ? ExitCode::no_verdict : ExitCode::ok;
+    return outcome_.verdict.outcome == Outcome::unknown ? ExitCode::no_verdict : ExitCode::ok;
   }
 
   std::string check_command() const {
@@ -115,8 +115,8 @@ class DrillJudge {
   }
 
   std::string headline() const {
-    const checkers::Verdict& verdict = judgement_.verdict;
-    if (verdict.harm.any()) return harm_text(verdict.harm);
+    const checkers::Verdict& verdict = outcome_.verdict;
+    if (verdict.impact.any()) return impact_text(verdict.impact);
     if (verdict.outcome == Outcome::unknown) return verdict.reason;
     if (verdict.outcome == Outcome::invalid) return fmt::format("{}", fmt::join(report_.failures, ", "));
     const std::uint64_t records = verdict.vacuity.acknowledged + verdict.vacuity.sent_acks_0;
@@ -147,10 +147,10 @@ class DrillJudge {
     return rows;
   }
 
-  Rows trouble_rows() const {
+  Rows failure_rows() const {
     Rows rows;
-    const checkers::Verdict& verdict = judgement_.verdict;
-    if (verdict.outcome == Outcome::unknown && verdict.harm.any()) rows.push_back({"unknown", verdict.reason});
+    const checkers::Verdict& verdict = outcome_.verdict;
+    if (verdict.outcome == Outcome::unknown && verdict.impact.any()) rows.push_back({"unknown", verdict.reason});
     if (const auto& unread = drill_.final_read.unread; !unread.empty()) {
       rows.push_back({"final read", fmt::format("{} of {} partitions were not read to their end: {}", unread.size(),
                                                 history().partitions.size(), drill_.final_read.last_error)});
@@ -202,20 +202,20 @@ class DrillJudge {
   }
 
   std::string text() const {
-    std::string text = verdict_text(to_string(report_.outcome), report_.harm) + ": " + headline() + "\n\n";
+    std::string text = verdict_text(to_string(report_.outcome), report_.impact) + ": " + headline() + "\n\n";
     std::vector<std::string> found;
-    for (const checkers::AnomalyCount& entry : judgement_.verdict.counts)
+    for (const checkers::AnomalyCount& entry : outcome_.verdict.counts)
       found.push_back(fmt::format("{} {}{}", entry.count, entry.anomaly, entry.failure ? "" : " (allowed)"));
     const Rows findings = found.empty() ? Rows() : Rows{reports::list_row("found", found)};
-    for (const Rows& rows : {findings, trouble_rows(), setup_rows(), experience_rows()}) text += reports::rows_text(rows);
+    for (const Rows& rows : {findings, failure_rows(), setup_rows(), experience_rows()}) text += reports::rows_text(rows);
     if (!found.empty()) {
-      checkers::Verdict first = judgement_.verdict;
+      checkers::Verdict first = outcome_.verdict;
       first.counts.resize(1);
       text += "\n" + reports::findings_text(first, &history());
     }
     text += fmt::format("\nThe page: {}\n", options_.page_file());
     // The history does not record why a drill's verdict is unknown.
-    return judgement_.verdict.outcome == Outcome::unknown
+    return outcome_.verdict.outcome == Outcome::unknown
                ? text
                : text + fmt::format("To check the history again:\n{}\n", check_command());
   }
@@ -278,9 +278,9 @@ class DrillJudge {
 
   // Returns the operations that show the finding. The fault command and the partition's leader
   // changes are included if they precede the last operation.
-  std::vector<reports::Cause> chain(const reports::Diagram& drawn, const checkers::Finding& finding) const {
+  std::vector<reports::Cause> chain(const reports::Diagram& sampled, const checkers::Finding& finding) const {
     using Kind = reports::Cause::Kind;
-    std::vector<reports::Cause> links = witness_chain(drawn);
+    std::vector<reports::Cause> links = witness_chain(sampled);
     if (links.empty()) return links;
     links.back().text = reports::finding_text(finding, &history());
     const Time end(links.back().at);
@@ -295,32 +295,32 @@ class DrillJudge {
   }
 
   std::string page() const {
-    const checkers::Verdict& verdict = judgement_.verdict;
+    const checkers::Verdict& verdict = outcome_.verdict;
     // A loss is shown even if it violates no guarantee.
-    const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.harm.any());
+    const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.impact.any());
     const auto loss = std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
     checkers::Finding finding{};
     if (explains) finding = loss == verdict.findings.end() ? verdict.findings.front() : *loss;
-    const reports::Diagram drawn = diagram(finding);
+    const reports::Diagram sampled = diagram(finding);
 
     reports::Summary summary{
         .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"), to_string(plan_.cluster.bootstrap.front())),
         .verdict = std::string(to_string(report_.outcome)),
         .headline = headline(),
-        .details = judgement_.details,
+        .details = outcome_.details,
         .findings = nlohmann::ordered_json::parse(report_.json).at("findings").dump(),
         .command = options_.command,
         .service = reports::facts_of(experience_rows()),
         .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity))};
     summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));
 
-    for (const Rows& rows : {setup_rows(), trouble_rows()}) {
+    for (const Rows& rows : {setup_rows(), failure_rows()}) {
       for (const reports::Row& row : rows) summary.settings.push_back(row.label + ": " + row.text);
     }
     if (explains) set_finding(summary, finding, &history());
-    set_harm(summary, verdict.harm);
-    summary.explanation.chain = chain(drawn, finding);
-    return page_html(summary, drawn);
+    set_impact(summary, verdict.impact);
+    summary.explanation.chain = chain(sampled, finding);
+    return page_html(summary, sampled);
   }
 
   // Constant after construction.
@@ -328,7 +328,7 @@ class DrillJudge {
   // Volatile.
   Drill drill_;
   const harness::verify::Plan& plan_;
-  Judgement judgement_;
+  CheckOutcome outcome_;
   FileReport report_;
   checkers::Service service_;
   std::vector<harness::verify::Outage> outages_;
@@ -336,6 +336,6 @@ class DrillJudge {
 
 }  // namespace
 
-Result<DrillReport> judge_drill(const VerifyOptions& options, Drill drill) { return DrillJudge(options, std::move(drill)).run(); }
+Result<DrillReport> check_drill(const VerifyOptions& options, Drill drill) { return DrillChecker(options, std::move(drill)).run(); }
 
 }  // namespace faultline::cli

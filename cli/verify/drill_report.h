@@ -21,6 +21,6 @@ struct DrillReport {
 
 /// Requires: the load had started. Errors: invalid_argument: a --guarantee names something that is
 /// not in the history.
-Result<DrillReport> judge_drill(const VerifyOptions& options, Drill drill);
+Result<DrillReport> check_drill(const VerifyOptions& options, Drill drill);
 
 }  // namespace faultline::cli

@@ -101,7 +101,7 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
     drill.history.faults.push_back({"fault_command", cluster_lane, drill.fault->begin(), end});
   }
   Result<> saved = save_history(options.history_file(), drill.history);
-  const Result<DrillReport> report = judge_drill(options, std::move(drill));
+  const Result<DrillReport> report = check_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
   if (saved) saved = harness::save_output(options.page_file(), report->page);
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);

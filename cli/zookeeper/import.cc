@@ -75,7 +75,7 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
 Result<> import_files(const ImportOptions& options) {
   zookeeper::Importer importer = TRY(read_apache_files(options));
   const std::int64_t replayed = importer.transactions_replayed();
-  const ClusterKey random = draw_key();
+  const ClusterKey random = sample_key();
   zookeeper::State state =
       TRY(std::move(importer).finish(std::string(as_text(random.secret).substr(0, zookeeper::password_bytes))));
 

@@ -89,10 +89,10 @@ struct Completion {
 };
 
 inline Task buy_tickets(Io& io, std::vector<std::uint64_t>& bought) {
-  Completion answer{[&io](Done done) { io.ask(std::move(done)); }};
+  Completion result{[&io](Done done) { io.ask(std::move(done)); }};
   Completion pause{[&io](Done done) { io.wait(std::chrono::milliseconds(50), std::move(done)); }};
   for (;;) {
-    const Number ticket = co_await answer;
+    const Number ticket = co_await result;
     if (ticket) bought.push_back(*ticket);
     co_await pause;
   }

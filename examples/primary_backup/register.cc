@@ -52,13 +52,13 @@ struct Store {
 void serve(Env& env, const std::function<Result<Message>(const Message&)>& handle) {
   const Result<std::unique_ptr<Listener>> listener = env.network.listen({"0.0.0.0", port});
   if (!listener) return;
-  const auto answer = [&](Stream& stream) -> Result<> {
+  const auto result = [&](Stream& stream) -> Result<> {
     const Message response = TRY(handle(TRY(receive(stream, env.clock.now() + 10s))));
     return write_all(stream, bytes_of(response), no_deadline);
   };
   TaskGroup connections(env.tasks);
   while (Result<std::unique_ptr<Stream>> stream = (*listener)->accept(no_deadline))
-    connections.spawn("connection", [&answer, stream = std::move(*stream)] { (void)answer(*stream); });
+    connections.spawn("connection", [&result, stream = std::move(*stream)] { (void)result(*stream); });
 }
 
 class Replica {

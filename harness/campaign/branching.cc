@@ -19,7 +19,7 @@ namespace {
 constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
 
 // Returns true in the child process. Returns false in the parent, once the child has exited.
-bool fork_branch(std::size_t place, const SharedQueue& queue) {
+bool fork_branch(std::size_t index, const SharedQueue& queue) {
   if (::ftruncate(STDERR_FILENO, 0) == 0) ::lseek(STDERR_FILENO, 0, SEEK_SET);
   const pid_t pid = ::fork();
   if (pid == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -27,34 +27,34 @@ bool fork_branch(std::size_t place, const SharedQueue& queue) {
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (status != 0) queue.push({place | died_bit, cause_of_death(status, STDERR_FILENO)});
+  if (status != 0) queue.push({index | died_bit, cause_of_death(status, STDERR_FILENO)});
   return false;
 }
 
-// Executes the run up to the last of the branches whose indices are in `places`.
+// Executes the run up to the last of the branches whose indices are in `indexes`.
 [[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
-                            const std::vector<std::size_t>& places, const SharedQueue& queue) {
+                            const std::vector<std::size_t>& indexes, const SharedQueue& queue) {
   harness::RunOptions options = branching.options;
-  for (const std::size_t place : places) options.branch_points.push_back(branching.branches[place]);
+  for (const std::size_t index : indexes) options.branch_points.push_back(branching.branches[index]);
   std::optional<std::size_t> taken;
-  std::size_t left = places.size();
+  std::size_t left = indexes.size();
   options.on_branch_point = [&](std::size_t point) {
     if (taken) return false;
-    if (fork_branch(places[point], queue)) taken = places[point];
+    if (fork_branch(indexes[point], queue)) taken = indexes[point];
     if (!taken && --left == 0) ::_exit(0);
     return taken.has_value();
   };
   const harness::RunResult result = harness::run_scenario(scenario, seed, options);
-  if (taken) queue.push({*taken, branching.answer(*taken, result)});
+  if (taken) queue.push({*taken, branching.summarize(*taken, result)});
   ::_exit(0);
 }
 
 bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed, const Branching& branching, PoolEvents events) {
-  const auto work = [&](std::uint64_t place) {
+  const auto work = [&](std::uint64_t index) {
     RunOptions options = branching.options;
-    options.branch_points = {branching.branches[place]};
+    options.branch_points = {branching.branches[index]};
     options.on_branch_point = [](std::size_t) { return true; };
-    return branching.answer(place, run_scenario(scenario, seed, options));
+    return branching.summarize(index, run_scenario(scenario, seed, options));
   };
   events.quiet = true;
   return run_in_workers({0, branching.branches.size() - 1}, branching.jobs, work, events);
@@ -71,22 +71,22 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
 
   const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
   const auto work = [&](std::uint64_t trunk) -> std::string {
-    std::vector<std::size_t> places;
-    for (std::size_t place = trunk; place < branching.branches.size(); place += trunks) places.push_back(place);
-    run_trunk(scenario, seed, branching, places, queue);
+    std::vector<std::size_t> indexes;
+    for (std::size_t index = trunk; index < branching.branches.size(); index += trunks) indexes.push_back(index);
+    run_trunk(scenario, seed, branching, indexes, queue);
   };
 
   // A trunk ends its process and returns no result of its own.
   const auto of_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
     while (std::optional<SharedQueue::Message> message = queue.pop()) {
-      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_answer)(message->tag & ~died_bit, std::move(message->text));
+      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_result)(message->tag & ~died_bit, std::move(message->text));
     }
     events.on_tick();
   };
 
   return run_in_workers({0, trunks - 1}, branching.jobs, work,
-                        {.on_answer = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
+                        {.on_result = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
 }
 
 }  // namespace faultline::harness

@@ -2,7 +2,7 @@
 // whole world, including fibers and disks. The copy continues with fresh random streams, so a
 // branch costs only the time after its branch point.
 //
-// A branch can be run again without fork(): it is recorded in RunResult::drawn, and written to a
+// A branch can be run again without fork(): it is recorded in RunResult::sampled, and written to a
 // file as `[[branch]]`.
 #pragma once
 
@@ -23,8 +23,8 @@ struct Branching {
   /// Whatever the listeners have collected before a branch point is copied with the process.
   harness::RunOptions options{};
   /// Called at the end of each branch, in the branch's process. Returns: the result to pass to
-  /// on_answer.
-  std::function<std::string(std::size_t place, const harness::RunResult& result)> answer;
+  /// on_result.
+  std::function<std::string(std::size_t index, const harness::RunResult& result)> summarize;
 };
 
 /// Reports each branch to `events`, passing its index in `branches` instead of a seed. The workers

@@ -151,27 +151,27 @@ const SeedReport* Campaign::seed_to_show() const {
     if (report.failed(scenario_.expect.finding)) return &report;
   }
   for (const auto& [seed, report] : reports_) {
-    if (report.harm.any()) return &report;
+    if (report.impact.any()) return &report;
   }
   return nullptr;
 }
 
-checkers::Harm Campaign::harm() const {
-  checkers::Harm sum;
-  for (const auto& [seed, report] : reports_) sum += report.harm;
+checkers::Impact Campaign::impact() const {
+  checkers::Impact sum;
+  for (const auto& [seed, report] : reports_) sum += report.impact;
   return sum;
 }
 
 std::string Campaign::headline() const {
-  const auto harmed = std::ranges::count_if(reports_, [](const auto& entry) { return entry.second.harm.any(); });
-  if (harmed == 0) return {};
-  return harm_text(harm()) + (size() == 1 ? "" : fmt::format(", in {} of {}", harmed, seeds_text(size())));
+  const auto affected = std::ranges::count_if(reports_, [](const auto& entry) { return entry.second.impact.any(); });
+  if (affected == 0) return {};
+  return impact_text(impact()) + (size() == 1 ? "" : fmt::format(", in {} of {}", affected, seeds_text(size())));
 }
 
 Campaign::Verdict Campaign::verdict() const {
   std::string rule = scenario_.expect.finding;
   std::uint64_t seeds = rule.empty() ? size() : found();
-  std::string word = verdict_text("valid", harm());
+  std::string word = verdict_text("valid", impact());
   if (const SeedReport* worst = worst_seed()) {
     word = verdict_word(*worst);
     const bool violated = worst->outcome == SeedReport::Outcome::safety || worst->outcome == SeedReport::Outcome::liveness;
@@ -185,18 +185,18 @@ Campaign::Verdict Campaign::verdict() const {
     word = found_enough() ? verdict_word(*seed_to_show()) + ", as expected" : "NOT as expected";
   }
 
-  std::string figures = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
-  if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) figures += fmt::format(", at least {} expected", must_be_found());
+  std::string metrics = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
+  if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) metrics += fmt::format(", at least {} expected", must_be_found());
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
     return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
   });
   if (beyond_model > 0 && rule.empty())
-    figures += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
-  if (!harm().any()) return {word, figures};
+    metrics += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
+  if (!impact().any()) return {word, metrics};
 
   // If there is nothing to report but the loss, show only its count.
   const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
-  return {word, only_loss ? headline() : headline() + "; " + figures};
+  return {word, only_loss ? headline() : headline() + "; " + metrics};
 }
 
 std::string Campaign::complaint(const SeedReport& report) const {
@@ -219,11 +219,11 @@ std::string Campaign::expectation_text() const {
   if (violations_ > 0) return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
   const std::string so_far = seeds_left_ > 0 ? "so far " : "";
   if (reports_.empty()) return "no seed has ended";
-  if (finding.empty()) return so_far + "as expected: " + verdict_text("valid", harm());
-  const std::string figures = fmt::format("{} found in {} of {}", finding, found(), seeds_text(reports_.size()));
-  if (found_enough()) return so_far + "as expected: " + figures;
-  if (seeds_left_ > 0) return so_far + figures;
-  return fmt::format("NOT as expected: {}, at least {} expected", figures, must_be_found());
+  if (finding.empty()) return so_far + "as expected: " + verdict_text("valid", impact());
+  const std::string metrics = fmt::format("{} found in {} of {}", finding, found(), seeds_text(reports_.size()));
+  if (found_enough()) return so_far + "as expected: " + metrics;
+  if (seeds_left_ > 0) return so_far + metrics;
+  return fmt::format("NOT as expected: {}, at least {} expected", metrics, must_be_found());
 }
 
 std::string Campaign::time_text(double wall_seconds) const {
@@ -242,7 +242,7 @@ std::vector<reports::Row> Campaign::service_rows() const {
   std::vector<reports::Row> rows =
       is_single ? reports::service_rows(*reports_.begin()->second.service) : reports::distribution_rows(statistics_);
   std::size_t room = 0;
-  if (violations_ == 0 && statistics_.broken.empty()) room = is_single || !harm().any() ? rows.size() : 2;
+  if (violations_ == 0 && statistics_.broken.empty()) room = is_single || !impact().any() ? rows.size() : 2;
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i].brief = i < room;
   return rows;
 }
@@ -276,7 +276,7 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"exit_code", static_cast<int>(exit_code())},
                               {"expectation", expectation_text()},
                               {"headline", headline()},
-                              {"harm", harm()},
+                              {"harm", impact()},
                               {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
@@ -287,13 +287,13 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
 
 reports::Overview Campaign::overview(double wall_seconds, std::string command) const {
   const ExitCode code = exit_code();
-  const auto [word, figures] = verdict();
+  const auto [word, metrics] = verdict();
   std::vector<reports::Row> facts = tested_rows(reports_);
   if (seeds_left_ > 0) facts.insert(facts.begin(), {"interrupted", interruption_text()});
   facts.push_back({"time", time_text(wall_seconds)});
   reports::Overview overview{.name = scenario_.name,
                              .verdict = word,
-                             .headline = figures,
+                             .headline = metrics,
                              .failed = code != ExitCode::ok && code != ExitCode::interrupted,
                              .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
                              .conditions = reports::facts_of(scenario_.system->conditions(scenario_)),
@@ -313,19 +313,19 @@ std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
     cases.push_back({.name = fmt::format("seed {}", seed), .file = file});
     const ExitCode code = exit_code_of(report);
     reports::TestCase& test = cases.back();
-    const std::string harm = harm_text(report.harm);
+    const std::string impact = impact_text(report.impact);
     if (code == ExitCode::ok) {
       // A scenario that expects a loss exists to show that loss.
-      if (harm.empty() || report.outcome != SeedReport::Outcome::valid) continue;
-      test.status = Status::harmed;
-      test.message = harm;
+      if (impact.empty() || report.outcome != SeedReport::Outcome::valid) continue;
+      test.status = Status::affected;
+      test.message = impact;
       test.details = "to repeat it: " + command(seed);
       continue;
     }
 
     test.status = code == ExitCode::internal || code == ExitCode::not_deterministic ? Status::error : Status::failure;
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
-    if (!harm.empty()) test.message = harm + "; " + test.message;
+    if (!impact.empty()) test.message = impact + "; " + test.message;
     test.details = fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
   }
 

@@ -34,13 +34,13 @@ class Campaign {
   /// none.
   const SeedReport* seed_to_show() const;
 
-  /// The first line of the output, in two parts. `figures` includes the impact, if there is any.
+  /// The first line of the output, in two parts. `metrics` includes the impact, if there is any.
   struct Verdict {
     std::string word;     // "safety violated, as expected"
-    std::string figures;  // "no-progress in 2 of 20 seeds"
+    std::string metrics;  // "no-progress in 2 of 20 seeds"
   };
   Verdict verdict() const;
-  checkers::Harm harm() const;
+  checkers::Impact impact() const;
   /// Describes a seed's unexpected result in one sentence. The text is empty if the result is as
   /// expected.
   std::string complaint(const SeedReport& report) const;

@@ -7,13 +7,13 @@
 namespace faultline::harness {
 
 PoolEvents OutcomeEvents::of_pool() const {
-  return {.on_answer =
-              [this](std::uint64_t place, const std::string& answer) {
+  return {.on_result =
+              [this](std::uint64_t index, const std::string& result) {
                 RunOutcome outcome;
-                decode(answer, outcome);
-                on_outcome(place, outcome);
+                decode(result, outcome);
+                on_outcome(index, outcome);
               },
-          .on_crash = [this](std::uint64_t place, std::string how) { on_outcome(place, outcome_of_crash(std::move(how))); },
+          .on_crash = [this](std::uint64_t index, std::string how) { on_outcome(index, outcome_of_crash(std::move(how))); },
           .on_tick = on_tick,
           .enough = enough,
           .quiet = true};
@@ -21,7 +21,7 @@ PoolEvents OutcomeEvents::of_pool() const {
 
 void run_candidates(std::span<const Candidate> candidates, unsigned jobs, const RunScenario& run, const OutcomeEvents& events) {
   if (candidates.empty()) return;
-  const auto work = [&](std::uint64_t place) { return encode(run(*candidates[place].scenario, candidates[place].seed)); };
+  const auto work = [&](std::uint64_t index) { return encode(run(*candidates[index].scenario, candidates[index].seed)); };
   run_in_workers({0, candidates.size() - 1}, jobs, work, events.of_pool());
 }
 

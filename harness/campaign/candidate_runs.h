@@ -21,7 +21,7 @@ struct Candidate {
 using RunScenario = std::function<RunOutcome(const harness::Scenario& scenario, std::uint64_t seed)>;
 
 struct OutcomeEvents {
-  std::function<void(std::size_t place, const RunOutcome& outcome)> on_outcome;
+  std::function<void(std::size_t index, const RunOutcome& outcome)> on_outcome;
   std::function<void()> on_tick;
   std::function<bool()> enough;
 

@@ -71,13 +71,13 @@ std::string details_of(const harness::RunResult& result) {
   std::ranges::move(result.tolerated_losses(), std::back_inserter(all.findings));
   all.counts = result.counts;
   std::string text;
-  for (const std::string& name : result.drawn.bugs) text += bug_text(*result.drawn.system, name);
+  for (const std::string& name : result.sampled.bugs) text += bug_text(*result.sampled.system, name);
   text += reports::findings_text(all, result.log_history());
-  if (!result.drawn.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
+  if (!result.sampled.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
-  for (const harness::FaultSpec& fault : result.drawn.faults) {
+  for (const harness::FaultSpec& fault : result.sampled.faults) {
     if (++lines > max_fault_lines) {
-      text += fmt::format("  ... and {} more\n", result.drawn.faults.size() - max_fault_lines);
+      text += fmt::format("  ... and {} more\n", result.sampled.faults.size() - max_fault_lines);
       break;
     }
     text += fault_line(fault);
@@ -101,25 +101,25 @@ SeedReport report_of(const harness::RunResult& result) {
   report.mask = result.mask;
   report.ordered = result.ordered;
   report.faults = result.faults;
-  report.harm = result.log.harm;
+  report.impact = result.log.impact;
   report.hash = result.hash;
   report.events = result.events;
   report.simulated_ns = result.simulated.count();
   report.is_log = result.is_log;
   report.vacuity = result.log.vacuity;
-  report.figures = result.figures;
+  report.metrics = result.metrics;
   report.exemptions = result.exemptions;
   report.examined = result.examined;
   report.service = result.service;
 
-  if (!result.findings.empty() || report.harm.any()) report.details = details_of(result);
+  if (!result.findings.empty() || report.impact.any()) report.details = details_of(result);
   report.findings = reports::json_text(examples_of(result));
   return report;
 }
 
 std::string verdict_word(const SeedReport& report) {
   if (!report.crash.empty()) return "crashed";
-  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.harm) : "not deterministic";
+  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.impact) : "not deterministic";
 }
 
 reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed) {
@@ -141,12 +141,12 @@ ordered_json public_json(const SeedReport& report) {
   }
 
   json["verdict"] = to_string(report.outcome);
-  json["harm"] = report.harm;
+  json["harm"] = report.impact;
   if (std::optional<checkers::Service> service = report.service) reports::JsonFields{json, false}("service", service);
   json["hash"] = fmt::format("0x{:016x}", report.hash);
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
-  for (const Figure& figure : report.figures) json[figure.id] = figure.count;
+  for (const Metric& metric : report.metrics) json[metric.id] = metric.count;
 
   json["anomalies"] = ordered_json::array();
   for (const checkers::AnomalyCount& count : report.counts) {
@@ -174,7 +174,7 @@ std::string to_json(const SeedReport& report) {
   json["outcome"] = static_cast<int>(report.outcome);
   json["hash"] = report.hash;
   json["details"] = report.details;
-  for (const Figure& figure : report.figures) json["figures"][figure.id] = figure.noun;
+  for (const Metric& metric : report.metrics) json["figures"][metric.id] = metric.noun;
   json["divergence"] = report.divergence;
   std::vector<checkers::Examined> examined = report.examined;
   reports::JsonFields{json, false}("examined", examined);
@@ -197,13 +197,13 @@ SeedReport seed_report_from_json(const std::string& text) {
   report.findings = reports::json_text(json.at("findings"));
   report.is_log = json.contains("tested");
   if (report.is_log) report.vacuity = reports::vacuity_from(json.at("tested"));
-  json.at("harm").get_to(report.harm);
+  json.at("harm").get_to(report.impact);
   json.at("hash").get_to(report.hash);
   json.at("events").get_to(report.events);
   json.at("simulated_ns").get_to(report.simulated_ns);
 
-  const ordered_json figures = json.value("figures", ordered_json::object());
-  for (const auto& [id, noun] : figures.items()) report.figures.push_back({id, noun, json.at(id)});
+  const ordered_json metrics = json.value("figures", ordered_json::object());
+  for (const auto& [id, noun] : metrics.items()) report.metrics.push_back({id, noun, json.at(id)});
   const ordered_json exemptions = json.value("not_demanded", ordered_json::object());
   for (const auto& [subject_name, reason] : exemptions.items()) report.exemptions.push_back({subject_name, reason});
 

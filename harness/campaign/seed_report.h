@@ -24,12 +24,12 @@ struct SeedReport {
   std::vector<harness::FaultCount> ordered;
   std::vector<harness::FaultCount> faults;
   checkers::Vacuity vacuity;
-  checkers::Harm harm;
+  checkers::Impact impact;
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
   bool is_log = false;  // If false, `vacuity` is empty.
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;
   std::optional<checkers::Service> service;

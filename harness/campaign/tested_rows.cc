@@ -34,15 +34,15 @@ checkers::Vacuity total_vacuity(const std::map<std::uint64_t, SeedReport>& seeds
   return sum;
 }
 
-std::vector<Figure> total_figures(const std::map<std::uint64_t, SeedReport>& seeds) {
-  std::vector<Figure> sums;
+std::vector<Metric> total_metrics(const std::map<std::uint64_t, SeedReport>& seeds) {
+  std::vector<Metric> sums;
   for (const auto& [seed, report] : seeds) {
-    for (const Figure& figure : report.figures) {
-      const auto sum = std::ranges::find(sums, figure.id, &Figure::id);
+    for (const Metric& metric : report.metrics) {
+      const auto sum = std::ranges::find(sums, metric.id, &Metric::id);
       if (sum == sums.end()) {
-        sums.push_back(figure);
+        sums.push_back(metric);
       } else {
-        sum->count += figure.count;
+        sum->count += metric.count;
       }
     }
   }
@@ -56,16 +56,16 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   if (std::ranges::any_of(seeds, [](const auto& seed) { return seed.second.is_log; }))
     rows = reports::vacuity_rows(total_vacuity(seeds));
 
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   std::vector<std::string> refused_calls;
-  for (const Figure& figure : total_figures(seeds)) {
-    if (figure.id.starts_with(refused_call_prefix)) {
-      refused_calls.push_back(figure.id.substr(refused_call_prefix.size()));
+  for (const Metric& metric : total_metrics(seeds)) {
+    if (metric.id.starts_with(refused_call_prefix)) {
+      refused_calls.push_back(metric.id.substr(refused_call_prefix.size()));
     } else {
-      figures.push_back(figure);
+      metrics.push_back(metric);
     }
   }
-  if (!figures.empty()) rows.push_back({"counted", figures_text(figures), rows.empty()});
+  if (!metrics.empty()) rows.push_back({"counted", metrics_text(metrics), rows.empty()});
   if (!refused_calls.empty())
     rows.push_back({"not simulated", fmt::format("system calls that failed: {}", fmt::join(refused_calls, ", ")), true});
 

@@ -60,10 +60,10 @@ void empty(int fd) {
     if (words >= 0) empty(words);
     const Header start{seed, 0, 1};
     write_all(fd, &start, sizeof(start));
-    const std::string answer = work(seed);
-    const Header header{seed, answer.size(), 0};
+    const std::string result = work(seed);
+    const Header header{seed, result.size(), 0};
     write_all(fd, &header, sizeof(header));
-    write_all(fd, answer.data(), answer.size());
+    write_all(fd, result.data(), result.size());
   }
 }
 
@@ -184,13 +184,13 @@ class Pool {
       Header header;
       std::memcpy(&header, worker.input.data(), sizeof(header));
       if (worker.input.size() < sizeof(header) + header.bytes) return;
-      std::string answer = worker.input.substr(sizeof(header), header.bytes);
+      std::string result = worker.input.substr(sizeof(header), header.bytes);
       worker.input.erase(0, sizeof(header) + header.bytes);
       if (header.started == 1) {
         worker.seed = header.seed;
       } else {
         worker.seed.reset();
-        events_.on_answer(header.seed, std::move(answer));
+        events_.on_result(header.seed, std::move(result));
       }
     }
   }

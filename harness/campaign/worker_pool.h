@@ -21,7 +21,7 @@ struct SeedRange {
 
 struct PoolEvents {
   /// Receives the result of one seed. Results arrive in any order.
-  std::function<void(std::uint64_t seed, std::string answer)> on_answer;
+  std::function<void(std::uint64_t seed, std::string result)> on_result;
   /// The pool calls this when a worker dies on a seed. `how` is a text such as "killed by signal 6
   /// (Aborted)".
   std::function<void(std::uint64_t seed, std::string how)> on_crash;

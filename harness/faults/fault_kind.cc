@@ -255,7 +255,7 @@ EnumNames<FaultKind> names_of(FaultKind) {
 }
 
 bool needs_system(FaultKind kind) {
-  return kind == FaultKind::stop || kind == FaultKind::rename_host || is_of_program(kind) || strikes_directory(kind) ||
+  return kind == FaultKind::stop || kind == FaultKind::rename_host || is_of_program(kind) || hits_directory(kind) ||
          is_of_operator(kind);
 }
 

@@ -110,7 +110,7 @@ inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_respo
 /// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) { return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery; }
 inline bool holds_message(FaultKind kind) { return kind == FaultKind::hold_request || kind == FaultKind::hold_response; }
-inline bool strikes_directory(FaultKind kind) {
+inline bool hits_directory(FaultKind kind) {
   return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;
 }
 

@@ -12,7 +12,7 @@ using NodeSpan = std::span<const std::string>;
 
 bool is_among(const NodeNames& names, const std::string& node) { return std::ranges::find(names, node) != names.end(); }
 
-bool strikes_clients(FaultKind kind) {
+bool hits_clients(FaultKind kind) {
   const bool of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
   return !of_disk && !is_of_operator(kind) && kind != FaultKind::stop && kind != FaultKind::wipe &&
          kind != FaultKind::rename_host;
@@ -47,16 +47,16 @@ std::string no_such_node(const std::string& word) {
 }
 
 std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const std::string& node) {
-  const NodeSpan struck = nodes_meant_by(topology, node);
-  if (struck.empty()) return Miss{"node", no_such_node(node)};
+  const NodeSpan affected = nodes_meant_by(topology, node);
+  if (affected.empty()) return Miss{"node", no_such_node(node)};
   const auto is_client = [&](const std::string& name) { return is_among(topology.clients, name); };
-  if (std::ranges::any_of(struck, is_client) && !std::ranges::all_of(struck, is_client))
+  if (std::ranges::any_of(affected, is_client) && !std::ranges::all_of(affected, is_client))
     return Miss{"node", "a list must have only servers or only clients: write two faults"};
-  const bool is_program = is_among(topology.programs, struck.front());
+  const bool is_program = is_among(topology.programs, affected.front());
   if (is_of_program(kind) && !is_program)
     return Miss{"node", "'" + std::string(info_of(kind).name) + "' applies to programs only: set node = \"clients\""};
   const bool suits_program = is_program && (kind == FaultKind::stop || kind == FaultKind::wipe);
-  if (is_among(topology.clients, struck.front()) && !strikes_clients(kind) && !suits_program) {
+  if (is_among(topology.clients, affected.front()) && !hits_clients(kind) && !suits_program) {
     return Miss{"node", "'" + std::string(info_of(kind).name) +
                             "' applies to servers only: the disks and addresses of clients are not under test"};
   }
@@ -74,22 +74,22 @@ bool are_connected(const Topology& topology, const std::string& node, const std:
 }
 
 std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters& fault) {
-  const NodeSpan struck = nodes_meant_by(topology, fault.node);
+  const NodeSpan affected = nodes_meant_by(topology, fault.node);
   const NodeSpan peers = fault.peer.empty() ? NodeSpan(topology.servers) : nodes_meant_by(topology, fault.peer);
   if (peers.empty()) return Miss{"peer", no_such_node(fault.peer)};
   bool others = false;
   for (const NodeSpan some : {peers, fault.peer.empty() ? NodeSpan(topology.clients) : NodeSpan()}) {
-    for (const std::string& node : struck) {
+    for (const std::string& node : affected) {
       for (const std::string& peer : some) {
         if (are_connected(topology, node, peer)) return std::nullopt;
         others = others || node != peer;
       }
     }
   }
-  if (!others) return Miss{"peer", "'" + struck.front() + "' has no link to itself: name another node"};
-  const bool node_is_client = is_among(topology.clients, struck.front());
+  if (!others) return Miss{"peer", "'" + affected.front() + "' has no link to itself: name another node"};
+  const bool node_is_client = is_among(topology.clients, affected.front());
   if (node_is_client && is_among(topology.clients, peers.front())) return Miss{"peer", "clients do not talk to each other"};
-  return Miss{"peer", "clients do not talk to " + (node_is_client ? peers.front() : struck.front())};
+  return Miss{"peer", "clients do not talk to " + (node_is_client ? peers.front() : affected.front())};
 }
 
 // File names contain offsets, epochs and indices, so any number may appear in them.

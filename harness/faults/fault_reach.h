@@ -1,7 +1,7 @@
 // Decides which faults can hit something in a scenario.
 //
 // A fault between a node and itself, or in files that no server has, would do nothing, so the
-// reader rejects it. draw() leaves out a fault that can hit nothing under its seed, such as a fault
+// reader rejects it. sample() leaves out a fault that can hit nothing under its seed, such as a fault
 // between peers when there is only one server. A sampled scenario can therefore always be read
 // back.
 #pragma once

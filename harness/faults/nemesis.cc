@@ -13,7 +13,7 @@ bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind 
 
 bool is_unlisted(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || is_of_program(kind) ||
-         strikes_directory(kind) || holds_message(kind) || is_of_operator(kind);
+         hits_directory(kind) || holds_message(kind) || is_of_operator(kind);
 }
 
 void lengthen(sim::Delay& delay, Duration by) {
@@ -58,16 +58,16 @@ void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
 }  // namespace
 
 Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
-                 const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnStrike& on_strike)
+                 const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnInjection& on_injection)
     : world_(world),
       scenario_(scenario),
       seed_(seed),
       topology_(topology),
       nodes_(nodes),
       deployment_(deployment),
-      on_strike_(on_strike),
-      calm_disk_(world.options().disk),
-      calm_link_(world.options().link),
+      on_injection_(on_injection),
+      fault_free_disk_(world.options().disk),
+      fault_free_link_(world.options().link),
       active_(scenario.faults.size()) {}
 
 void Nemesis::schedule(Time start) {
@@ -81,11 +81,11 @@ void Nemesis::begin(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
   if (!fault.when.empty()) return waiting_.push_back(index);
   const std::vector<std::string> names = targets_of(fault);
-  if (!waits_for_target(topology_, fault)) return strike(index, names);
+  if (!waits_for_target(topology_, fault)) return inject_on(index, names);
   if (names.empty()) {
     world_.schedule(after(world_.now(), wait_interval), [this, index] { begin(index); });
   } else {
-    world_.schedule(after(world_.now(), fault.delay->low), [this, index, names] { strike(index, names); });
+    world_.schedule(after(world_.now(), fault.delay->low), [this, index, names] { inject_on(index, names); });
   }
 }
 
@@ -95,9 +95,9 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
     if (!is_due(index)) continue;
     world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node, subject_id] {
       const FaultSpec& fault = scenario_.faults[index];
-      if (fault.node != actor && fault.node != subject) return strike(index, targets_of(fault));
+      if (fault.node != actor && fault.node != subject) return inject_on(index, targets_of(fault));
       const std::string name = fault.node == actor ? node : deployment_.server_with_id(subject_id);
-      if (!name.empty()) strike(index, {name});
+      if (!name.empty()) inject_on(index, {name});
     });
   }
   std::erase_if(waiting_, is_due);
@@ -106,16 +106,16 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
   }
 }
 
-void Nemesis::strike(std::size_t index, const std::vector<std::string>& names) {
+void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names) {
   if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
   Active& active = active_[index];
   if (holds_message(fault.kind) && !active.hold) return await_request(index, names);
 
   for (const std::string& name : names) {
-    if (!strike(fault, name, active)) continue;
+    if (!inject_on(fault, name, active)) continue;
     active.nodes.push_back(name);
-    if (on_strike_) on_strike_(fault, name);
+    if (on_injection_) on_injection_(fault, name);
   }
   if (active.nodes.empty()) return;
 
@@ -141,7 +141,7 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
     return !ceased_ && !name.empty() && (fault.request.empty() || name == fault.request);
   };
   const auto on_chosen = [this, index](sim::NodeId sender) {
-    world_.schedule(world_.now(), [this, index, sender] { strike(index, {world_.name_of(sender)}); });
+    world_.schedule(world_.now(), [this, index, sender] { inject_on(index, {world_.name_of(sender)}); });
   };
   sim::HoldRule rule{{}, peers_of(fault, ""), is_chosen, fault.kind == FaultKind::hold_response, on_chosen};
   for (const std::string& name : names) rule.senders.push_back(id_of(name));
@@ -173,7 +173,7 @@ void Nemesis::end(std::size_t index) {
 }
 
 // Injects the fault. Returns false if there is nothing that the fault could affect.
-bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& active) {
+bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
   const bool running = world_.is_running(node);
   if (is_of_operator(fault.kind)) return begin_operator_fault(fault, name, active);
@@ -190,7 +190,7 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     case FaultKind::stop:
     case FaultKind::wipe:
     case FaultKind::rename_host:
-      if (running) strike_server(fault, name);
+      if (running) hit_server(fault, name);
       return running;
     case FaultKind::directory_failure:
     case FaultKind::directory_loss: deployment_.on_fault(fault, name); return true;
@@ -204,11 +204,11 @@ bool Nemesis::strike(const FaultSpec& fault, const std::string& name, Active& ac
     case FaultKind::hold_request:
     case FaultKind::hold_response: return true;
     case FaultKind::clock_step: world_.step_wall_clock(node, fault.by->low); return true;
-    default: return strike_links(fault, name, active);
+    default: return hit_links(fault, name, active);
   }
 }
 
-bool Nemesis::strike_links(const FaultSpec& fault, const std::string& name, Active& active) {
+bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active& active) {
   const sim::NodeId node = id_of(name);
   if (info_of(fault.kind).takes_peer && peers_of(fault, name).empty()) return false;
 
@@ -254,7 +254,7 @@ void Nemesis::split(const FaultSpec& fault, const std::string& name, Active& act
   if (!left.empty() && !right.empty()) active.partitions.push_back(world_.partition(left, right));
 }
 
-void Nemesis::strike_server(const FaultSpec& fault, const std::string& name) {
+void Nemesis::hit_server(const FaultSpec& fault, const std::string& name) {
   if (fault.kind != FaultKind::stop) end_process(fault, name);
   if (fault.kind == FaultKind::wipe) world_.wipe(id_of(name));
   deployment_.on_fault(fault, name);
@@ -280,13 +280,13 @@ void Nemesis::apply_states(FaultKind kind) {
 }
 
 void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
-  sim::DiskOptions disk = calm_disk_;
+  sim::DiskOptions disk = fault_free_disk_;
   disk.has_journal = world_.disk(node).has_journal;
   const auto names_fail = [](const sim::DiskOptions& options) {
     return options.metadata_error.numerator != 0 || options.sync_dir_error.numerator != 0;
   };
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
-    if (!struck(active, name)) return;
+    if (!affected(active, name)) return;
     const auto full_at = active.full_at.find(name);
     add_to_disk(disk, fault, full_at == active.full_at.end() ? 0 : full_at->second);
   });
@@ -301,7 +301,7 @@ void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
 void Nemesis::apply_process(sim::NodeId node, const std::string& name) {
   Applied wanted;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
-    if (!struck(active, name)) return;
+    if (!affected(active, name)) return;
     if (fault.kind == FaultKind::slow_node) wanted.factor = std::max(wanted.factor, fault.factor->low);
     if (fault.kind == FaultKind::clock_drift) wanted.ppm = fault.ppm->low;
   });
@@ -321,7 +321,7 @@ void Nemesis::apply_links() {
   for (const auto& [from, from_id] : nodes_) {
     for (const auto& [to, to_id] : nodes_) {
       if (from == to) continue;
-      sim::LinkOptions link = calm_link_;
+      sim::LinkOptions link = fault_free_link_;
       for_each_in_force([&](const FaultSpec& fault, const Active& active) {
         if (concerns(fault, active, from, to)) add_to_link(link, fault);
       });
@@ -330,21 +330,21 @@ void Nemesis::apply_links() {
   }
 }
 
-bool Nemesis::struck(const Active& active, const std::string& node) {
+bool Nemesis::affected(const Active& active, const std::string& node) {
   return std::find(active.nodes.begin(), active.nodes.end(), node) != active.nodes.end();
 }
 
 bool Nemesis::any_in_force(FaultKind kind, const std::string& node) const {
   bool any = false;
   for_each_in_force(
-      [&](const FaultSpec& fault, const Active& active) { any = any || (fault.kind == kind && struck(active, node)); });
+      [&](const FaultSpec& fault, const Active& active) { any = any || (fault.kind == kind && affected(active, node)); });
   return any;
 }
 
 bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
   if (fault.peer.empty() || fault.peer == "servers") {
-    const NodeSet* struck = find_set(topology_, fault.node);
-    if (struck != nullptr && struck->is_one_place && std::ranges::count(struck->nodes, node) > 0) return false;
+    const NodeSet* affected = find_set(topology_, fault.node);
+    if (affected != nullptr && affected->is_one_location && std::ranges::count(affected->nodes, node) > 0) return false;
   }
   if (fault.peer.empty() || fault.peer == node) return true;
   const NodeSet* set = find_set(topology_, fault.peer);
@@ -353,7 +353,7 @@ bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
 
 bool Nemesis::concerns(const FaultSpec& fault, const Active& active, const std::string& from, const std::string& to) const {
   if (!is_network(fault.kind)) return false;
-  return (struck(active, from) && is_peer(fault, to)) || (struck(active, to) && is_peer(fault, from));
+  return (affected(active, from) && is_peer(fault, to)) || (affected(active, to) && is_peer(fault, from));
 }
 
 std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::string& name) const {

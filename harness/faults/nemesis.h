@@ -20,12 +20,12 @@ namespace faultline::harness {
 
 class Nemesis {
  public:
-  using OnStrike = std::function<void(const FaultSpec& fault, const std::string& node)>;
+  using OnInjection = std::function<void(const FaultSpec& fault, const std::string& node)>;
 
-  /// `nodes` holds all nodes of the topology, by name. `on_strike` may be null. Requires:
+  /// `nodes` holds all nodes of the topology, by name. `on_injection` may be null. Requires:
   /// `scenario` was sampled; all arguments outlive this object.
   Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
-          const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnStrike& on_strike);
+          const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnInjection& on_injection);
 
   /// Schedules all faults, with times relative to `start`.
   void schedule(Time start);
@@ -78,13 +78,13 @@ class Nemesis {
   };
 
   void begin(std::size_t index);
-  void strike(std::size_t index, const std::vector<std::string>& names);
+  void inject_on(std::size_t index, const std::vector<std::string>& names);
   void await_request(std::size_t index, const std::vector<std::string>& names);
   void end(std::size_t index);
   std::vector<std::string> targets_of(const FaultSpec& fault) const;
-  bool strike(const FaultSpec& fault, const std::string& name, Active& active);
-  bool strike_links(const FaultSpec& fault, const std::string& name, Active& active);
-  void strike_server(const FaultSpec& fault, const std::string& name);
+  bool inject_on(const FaultSpec& fault, const std::string& name, Active& active);
+  bool hit_links(const FaultSpec& fault, const std::string& name, Active& active);
+  void hit_server(const FaultSpec& fault, const std::string& name);
   // operator_faults.cc
   bool begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active);
   void replace_directory(const FaultSpec& fault, const std::string& name, const sim::DiskImage& image);
@@ -101,7 +101,7 @@ class Nemesis {
   void for_each_in_force(Use&& use) const {
     for (const std::size_t index : in_force_) use(scenario_.faults[index], active_[index]);
   }
-  static bool struck(const Active& active, const std::string& node);
+  static bool affected(const Active& active, const std::string& node);
   bool any_in_force(FaultKind kind, const std::string& node) const;
   bool concerns(const FaultSpec& fault, const Active& active, const std::string& from, const std::string& to) const;
   bool is_peer(const FaultSpec& fault, const std::string& node) const;
@@ -115,9 +115,9 @@ class Nemesis {
   const Topology& topology_;
   const std::map<std::string, sim::NodeId>& nodes_;
   Deployment& deployment_;
-  const OnStrike& on_strike_;
-  const sim::DiskOptions calm_disk_;
-  const sim::LinkOptions calm_link_;
+  const OnInjection& on_injection_;
+  const sim::DiskOptions fault_free_disk_;
+  const sim::LinkOptions fault_free_link_;
   // Volatile.
   std::vector<Active> active_;  // The state of each fault, by fault index.
   /// Indices of the active faults, in the order in which they began.

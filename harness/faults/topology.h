@@ -27,7 +27,7 @@ struct NodeSet {
   bool means_all = false;  // If false, the word means one of the nodes.
   /// True for a rack or a list. A fault that cuts such a set off from the other nodes keeps the
   /// links within the set.
-  bool is_one_place = false;
+  bool is_one_location = false;
 };
 
 struct NodeRole {

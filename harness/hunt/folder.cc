@@ -48,7 +48,7 @@ Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& fol
 
   const auto is_its_profile = [&](const Scenario& profile) { return starts_same_programs(read.scenario, profile); };
   if (std::ranges::none_of(profiles, is_its_profile)) return false;
-  return TRY(record_run(draw(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
+  return TRY(record_run(sample(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
 }
 
 Result<Tally> load_tally(const fs::path& folder) {
@@ -60,7 +60,7 @@ Result<Tally> load_tally(const fs::path& folder) {
 
 Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
   const Tally tally = TRY(load_tally(shard));
-  sum.add_figures(tally);
+  sum.add_metrics(tally);
   for (const Cause& cause : tally.causes) {
     if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder, false));
   }
@@ -73,14 +73,14 @@ reports::Overview overview_of(const Tally& tally) {
   const bool is_vacuous = found == 0 && tally.runs == tally.vacuous;
   const std::string_view without_findings = is_vacuous ? "tested nothing" : "valid";
   reports::Overview overview{.name = "hunt",
-                             .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.harm),
+                             .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.impact),
                              .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
                              .failed = found > 0 || is_vacuous,
-                             .warns = tally.harm.any(),
+                             .warns = tally.impact.any(),
                              .conditions = {tally.conditions.begin(), tally.conditions.end()},
                              .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
                              .statistics = tally.statistics};
-  if (tally.harm.any()) overview.facts.emplace_back("lost", tally.headline());
+  if (tally.impact.any()) overview.facts.emplace_back("lost", tally.headline());
   overview.facts.emplace_back("runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds));
   overview.facts.emplace_back("states of the system", std::to_string(tally.states.size()));
   overview.facts.emplace_back("code never reached", reports::list_row("", tally.never_reached()).text);

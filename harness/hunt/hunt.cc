@@ -81,7 +81,7 @@ class Hunt {
   std::uint64_t next_seed() { return random_.next() >> 24; }  // A seed is short enough to type, and every JSON reader represents it exactly.
 
   Attempt plan(Profile& profile, Strategy strategy) {
-    if (strategy == Strategy::random) return draw_random(*profile.scenario, next_seed());
+    if (strategy == Strategy::random) return sample_random(*profile.scenario, next_seed());
     // Mutations keep the cluster and its settings, so the novelty strategy also needs fresh
     // samples.
     if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
@@ -89,7 +89,7 @@ class Hunt {
       Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.probes, random_);
       if (child != lead.attempt) return child;
     }
-    return draw_swarm(*profile.scenario, next_seed());
+    return sample_swarm(*profile.scenario, next_seed());
   }
 
   Result<> run_round() {
@@ -131,8 +131,8 @@ class Hunt {
   Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
     ++tally_.runs;
     tally_.vacuous += run.vacuous ? 1 : 0;
-    tally_.harmed += run.harm.any() ? 1 : 0;
-    tally_.harm += run.harm;
+    tally_.affected += run.impact.any() ? 1 : 0;
+    tally_.impact += run.impact;
     tally_.statistics += run.statistics;
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
 
@@ -163,7 +163,7 @@ class Hunt {
                                     .first_seconds = seconds(),
                                     .failures = {{run.symptoms.front(), 1}},
                                     .folder = {},
-                                    .harm = run.harm});
+                                    .impact = run.impact});
     return is_new ? options_.on_cause(tally_.causes.back(), attempt) : Result<>();
   }
 

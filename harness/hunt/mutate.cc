@@ -23,13 +23,13 @@ class Mutation {
     harness::Scenario other = child_;
     other.faults = profile.faults;
     other.chaos = profile.chaos;
-    donors_ = harness::draw(other, random.next()).scenario.faults;
+    donors_ = harness::sample(other, random.next()).scenario.faults;
   }
 
   void step(std::span<const std::string> probes) {
     if (donors_.empty()) return;
     const harness::FaultSpec donor = any_of(donors_);
-    if (!is_of_family(donor)) return draw_again(donor);
+    if (!is_of_family(donor)) return sample_again(donor);
     if (profile_.system->promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
@@ -48,7 +48,7 @@ class Mutation {
   static std::string family_of(const harness::FaultSpec& fault) { return fault.id.substr(0, fault.id.rfind('-')); }
   bool is_of_family(const harness::FaultSpec& fault) const { return profile_.chaos.families.contains(family_of(fault)); }
 
-  void draw_again(const harness::FaultSpec& donor) {
+  void sample_again(const harness::FaultSpec& donor) {
     const auto own = std::ranges::find(child_.faults, donor.id, &harness::FaultSpec::id);
     if (own != child_.faults.end()) *own = donor;
   }
@@ -104,7 +104,7 @@ Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration
                RandomStream& random) {
   Mutation mutation(profile, parent.scenario, near, random);
   for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(probes);
-  return {harness::draw(mutation.child(), parent.seed).scenario, parent.seed};
+  return {harness::sample(mutation.child(), parent.seed).scenario, parent.seed};
 }
 
 }  // namespace faultline::harness

@@ -18,7 +18,7 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, harm, statistics, symptoms, rule,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, impact, statistics, symptoms, rule,
                                    sentence)
 
 namespace {
@@ -34,17 +34,17 @@ harness::RunOptions watched(Coverage& coverage) {
   return options;
 }
 
-std::string answer_of(const harness::RunResult& result, const Coverage& coverage) {
+std::string result_of(const harness::RunResult& result, const Coverage& coverage) {
   HuntOutcome outcome;
   for (const auto& [state, at] : coverage.states()) outcome.states[state] = at.count();
-  for (const Probe* probe : result.drawn.system->catalog().probes) {
+  for (const Probe* probe : result.sampled.system->catalog().probes) {
     if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
   }
 
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
-  outcome.harm = result.log.harm;
+  outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);
 
   for (const checkers::Finding& finding : result.findings) {
@@ -54,7 +54,7 @@ std::string answer_of(const harness::RunResult& result, const Coverage& coverage
       outcome.sentence = to_text(finding.sentence, result.history.names);
     }
     const bool is_general =
-        finding.anomaly == checkers::anomaly::surprise || finding.anomaly == checkers::anomaly::property_broken ||
+        finding.anomaly == checkers::anomaly::unexpected_error || finding.anomaly == checkers::anomaly::property_broken ||
         finding.anomaly == checkers::anomaly::wrong_response || finding.anomaly == checkers::anomaly::never_happened;
     std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
     if (std::ranges::count(outcome.symptoms, symptom) == 0) outcome.symptoms.push_back(std::move(symptom));
@@ -70,12 +70,12 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
   events.quiet = true;
   events.on_tick = [] {};
 
-  events.on_answer = [&](std::uint64_t place, const std::string& answer) {
-    outcomes[place] = nlohmann::json::parse(answer).get<HuntOutcome>();
+  events.on_result = [&](std::uint64_t index, const std::string& summarize) {
+    outcomes[index] = nlohmann::json::parse(summarize).get<HuntOutcome>();
   };
-  events.on_crash = [&](std::uint64_t place, const std::string& how) {
+  events.on_crash = [&](std::uint64_t index, const std::string& how) {
     if (runner.stop()) return;  // The signal that ends the hunt also reaches the workers.
-    HuntOutcome& outcome = outcomes[place].emplace();
+    HuntOutcome& outcome = outcomes[index].emplace();
     outcome.rule = died_of(how, SIGVTALRM) ? endless_run : harness::failure::crash;
     outcome.symptoms = {how};
     outcome.statistics = statistics_of(report_of_crash(0, how), std::nullopt);
@@ -92,9 +92,9 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
 }  // namespace
 
 Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
-  const auto work = [&](std::uint64_t place) {
+  const auto work = [&](std::uint64_t index) {
     Coverage coverage;
-    return answer_of(harness::run_scenario(attempts[place].scenario, attempts[place].seed, watched(coverage)), coverage);
+    return result_of(harness::run_scenario(attempts[index].scenario, attempts[index].seed, watched(coverage)), coverage);
   };
   return collect(*this, attempts.size(), [&](const harness::PoolEvents& events) {
     return harness::run_in_workers({0, attempts.size() - 1}, jobs, work, events);
@@ -107,7 +107,7 @@ Result<HuntOutcomes> Runner::fork(const Attempt& trunk, const std::vector<harnes
   branching.branches = branches;
   branching.jobs = jobs;
   branching.options = watched(coverage);
-  branching.answer = [&](std::size_t, const harness::RunResult& result) { return answer_of(result, coverage); };
+  branching.summarize = [&](std::size_t, const harness::RunResult& result) { return result_of(result, coverage); };
   return collect(*this, branches.size(), [&](const harness::PoolEvents& events) {
     return harness::run_branches(trunk.scenario, trunk.seed, branching, events);
   });

@@ -24,7 +24,7 @@ struct HuntOutcome {
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
   bool vacuous = false;
-  checkers::Harm harm;
+  checkers::Impact impact;
   reports::Statistics statistics;
   // These fields mean the same as in Cause. They are empty unless the run failed.
   std::vector<std::string> symptoms;

@@ -17,13 +17,13 @@ constexpr std::int64_t swarm_families_max = 6;
 
 }  // namespace
 
-Attempt draw_random(const harness::Scenario& profile, std::uint64_t seed) {
+Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed) {
   harness::Scenario all = profile;
   all.swarm.clear();
-  return {harness::draw(all, seed).scenario, seed};
+  return {harness::sample(all, seed).scenario, seed};
 }
 
-Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed) {
+Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed) {
   RandomStream random = RandomSource(seed).stream("hunt: swarm");
   harness::Scenario few = profile;
   std::erase(few.swarm, harness::SwarmGroup::chaos);
@@ -36,7 +36,7 @@ Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed) {
     const Duration even = family.every / std::ssize(profile.chaos.families) * std::ssize(families);
     family.every = random.between(even / 2, even * 2);
   }
-  return {harness::draw(few, seed).scenario, seed};
+  return {harness::sample(few, seed).scenario, seed};
 }
 
 }  // namespace faultline::harness

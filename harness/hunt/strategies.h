@@ -20,11 +20,11 @@ struct Attempt {
 
 /// Samples a run with all of the profile's fault families, clients and knobs at once, at the stated
 /// rates.
-Attempt draw_random(const harness::Scenario& profile, std::uint64_t seed);
+Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed);
 
 /// Samples a run with only a few fault families, each at a much higher rate, and with whatever the
 /// profile's own `swarm` leaves enabled (Groce et al., "Swarm Testing", ISSTA 2012).
-Attempt draw_swarm(const harness::Scenario& profile, std::uint64_t seed);
+Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed);
 
 /// Returns `parent` with different faults around the time `near`. Some of the faults wait for one
 /// of `probes`. The seed is kept, so the run is the same up to the first change. Requires: `parent`

@@ -11,8 +11,8 @@
 namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run, first_seconds, failures, folder,
-                                   harm, all_symptoms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, harmed, harm, seconds, simulated_seconds, states,
+                                   impact, all_symptoms)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, affected, impact, seconds, simulated_seconds, states,
                                    probes, causes, statistics, conditions, own_rules)
 
 namespace {
@@ -25,6 +25,11 @@ void absorb(Cause& known, const Cause& other) {
   for (const auto& [symptom, count] : other.failures) known.failures[symptom] += count;
   known.all_symptoms.insert(other.symptoms.begin(), other.symptoms.end());
   known.all_symptoms.insert(other.all_symptoms.begin(), other.all_symptoms.end());
+}
+
+void move_member(nlohmann::json& object, const char* from, const char* to) {
+  object[to] = object.at(from);
+  object.erase(from);
 }
 
 }  // namespace
@@ -59,12 +64,12 @@ void Tally::add_condition(const std::string& label, const std::string& text) {
   if (known != text) known = "depends on the profile; each report has its own";
 }
 
-void Tally::add_figures(const Tally& other) {
+void Tally::add_metrics(const Tally& other) {
   runs += other.runs;
   forked += other.forked;
   vacuous += other.vacuous;
-  harmed += other.harmed;
-  harm += other.harm;
+  affected += other.affected;
+  impact += other.impact;
   statistics += other.statistics;
   for (const auto& [label, text] : other.conditions) add_condition(label, text);
   own_rules.insert(other.own_rules.begin(), other.own_rules.end());
@@ -83,18 +88,29 @@ std::vector<std::string> Tally::never_reached() const {
 }
 
 std::string Tally::headline() const {
-  return harm.any() ? fmt::format("{}, in {} of {} runs", harm_text(harm), harmed, runs) : "";
+  return impact.any() ? fmt::format("{}, in {} of {} runs", impact_text(impact), affected, runs) : "";
 }
 
 std::string tally_json(const Tally& tally) {
   nlohmann::json json = tally;
   json["never_reached"] = tally.never_reached();
+
+  // These keys differ from the names of their fields, because scripts and saved hunts have them.
+  move_member(json, "affected", "harmed");
+  move_member(json, "impact", "harm");
+  for (nlohmann::json& cause : json.at("causes")) move_member(cause, "impact", "harm");
+
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 Result<Tally> tally_from_json(std::string_view text) {
   try {
-    Tally tally = nlohmann::json::parse(text).get<Tally>();
+    nlohmann::json json = nlohmann::json::parse(text);
+    move_member(json, "harmed", "affected");
+    move_member(json, "harm", "impact");
+    for (nlohmann::json& cause : json.at("causes")) move_member(cause, "harm", "impact");
+
+    Tally tally = json.get<Tally>();
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
       if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)

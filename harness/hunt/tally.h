@@ -31,7 +31,7 @@ struct Cause {
   double first_seconds = 0;
   std::map<std::string, std::uint64_t> failures;  // The number of failures, by their first symptom.
   std::string folder;                             // The report's folder inside the hunt's folder. Empty if there is no report.
-  checkers::Harm harm{};                          // The impact of the first failure.
+  checkers::Impact impact{};                          // The impact of the first failure.
   std::set<std::string> all_symptoms{};           // The symptoms of all failures with this cause.
 
   /// The same bug may break a different rule first in each run. Two causes count as one if a
@@ -45,8 +45,8 @@ struct Tally {
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;   // The runs that were branches of a running world.
   std::uint64_t vacuous = 0;  // The runs that tested nothing.
-  std::uint64_t harmed = 0;   // The runs that lost records, with or without a finding.
-  checkers::Harm harm;        // The total impact of all runs.
+  std::uint64_t affected = 0;   // The runs that lost records, with or without a finding.
+  checkers::Impact impact;        // The total impact of all runs.
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;
@@ -62,7 +62,7 @@ struct Tally {
   bool add(const Cause& cause);
   void add_condition(const std::string& label, const std::string& text);
   /// Adds everything from `other` except the causes.
-  void add_figures(const Tally& other);
+  void add_metrics(const Tally& other);
   std::vector<std::string> never_reached() const;
   /// Describes the impact in one line. The text is empty if there is no impact.
   std::string headline() const;

@@ -69,12 +69,12 @@ void ServerPrograms::check() {
     use.refused_calls.merge(node.notes().refused_calls);
   }
 
-  run_.result.figures.push_back({"server_starts", "starts of servers", starts});
-  run_.result.figures.push_back({"server_failures", "servers that ended by themselves", failures});
+  run_.result.metrics.push_back({"server_starts", "starts of servers", starts});
+  run_.result.metrics.push_back({"server_failures", "servers that ended by themselves", failures});
   if (use.mapped_files > 0)
-    run_.result.figures.push_back({"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
+    run_.result.metrics.push_back({"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
   for (const std::string& call : use.refused_calls)
-    run_.result.figures.push_back({std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
+    run_.result.metrics.push_back({std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
   if (!were_ready_) return;
 
   const auto report = [this](std::string_view anomaly, const std::string& sentence, std::string variant) {

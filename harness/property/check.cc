@@ -57,11 +57,11 @@ struct SeedSearch {
 SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned jobs) {
   SeedSearch found;
   std::set<std::uint64_t> early;  // Seeds that passed while an earlier seed is still running.
-  const auto take = [&](std::uint64_t seed, const std::string& answer) {
-    if (answer.empty()) {
+  const auto take = [&](std::uint64_t seed, const std::string& response) {
+    if (response.empty()) {
       for (early.insert(seed); early.erase(seeds.first + found.passed) > 0;) ++found.passed;
     } else if (found.complaint.empty() || seed < found.seed) {
-      found = {found.passed, seed, answer.substr(1), answer.front() == 'm'};
+      found = {found.passed, seed, response.substr(1), response.front() == 'm'};
     }
   };
 
@@ -71,7 +71,7 @@ SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned j
 
   if (jobs > 0) {
     harness::run_in_workers(seeds, jobs, work,
-                            {.on_answer = take, .on_crash = crashed, .on_tick = [] {}, .enough = done, .quiet = true});
+                            {.on_result = take, .on_crash = crashed, .on_tick = [] {}, .enough = done, .quiet = true});
   }
   for (std::uint64_t seed = seeds.first; jobs == 0 && !done(); ++seed) take(seed, work(seed));
   return found;
@@ -99,7 +99,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, 
                     small.runs, small.minimal ? "" : ", until time ran out", result.complaint);
     for (const std::string& need : small.needs) result.text += "  " + need + "\n";
   } else {
-    small.scenario = harness::draw(scenario, found.seed).scenario;
+    small.scenario = harness::sample(scenario, found.seed).scenario;
     small.seed = found.seed;
     result.complaint = found.complaint;
     result.text += "not shrunk: " + shrunk.error().detail + "\n";
@@ -140,16 +140,16 @@ class PredicateSystem final : public harness::System {
       }
     }
   }
-  std::unique_ptr<harness::Deployment> deploy(harness::Run&) const override { return std::make_unique<JudgedByPredicate>(); }
+  std::unique_ptr<harness::Deployment> deploy(harness::Run&) const override { return std::make_unique<CheckedByPredicate>(); }
   reports::Decoder decoder() const override { return decoder_; }
 
-  harness::RunResult run(const harness::DrawnScenario& drawn, const harness::RunOptions& options) const override {
-    Faults faults(drawn, options);
-    std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(world_options_of(drawn, options), faults); });
+  harness::RunResult run(const harness::SampledScenario& sampled, const harness::RunOptions& options) const override {
+    Faults faults(sampled, options);
+    std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(world_options_of(sampled, options), faults); });
     if (faults.misuse().empty()) return std::move(faults).result(std::move(finding));
     const std::string said = finding ? "; it said: " + to_text(finding->sentence, checkers::Names()) : "";
     harness::RunResult result;
-    result.findings = {*finding_of([&] { return Judgement(std::string(misuse), faults.misuse() + said); })};
+    result.findings = {*finding_of([&] { return PredicateResult(std::string(misuse), faults.misuse() + said); })};
     return result;
   }
 
@@ -163,7 +163,7 @@ class PredicateSystem final : public harness::System {
       fields.table("system").add("clients", nodes.clients);
     }
   };
-  struct JudgedByPredicate final : harness::Deployment {
+  struct CheckedByPredicate final : harness::Deployment {
     void check() override {}
   };
 
@@ -175,28 +175,28 @@ class PredicateSystem final : public harness::System {
 
 std::ostream& operator<<(std::ostream& out, const CheckResult& result) { return out << result.text; }
 
-std::optional<checkers::Finding> finding_of(const std::function<Judgement()>& predicate) {
+std::optional<checkers::Finding> finding_of(const std::function<PredicateResult()>& predicate) {
   leave_test_framework();
-  Judgement judgement(true);
+  PredicateResult check_outcome(true);
   try {
-    judgement = predicate();
+    check_outcome = predicate();
   } catch (const std::exception& error) {
-    judgement = {"exception", std::string("an exception: ") + error.what()};
+    check_outcome = {"exception", std::string("an exception: ") + error.what()};
   } catch (...) {
-    judgement = {"exception", "an exception, or an assertion of the test framework"};
+    check_outcome = {"exception", "an exception, or an assertion of the test framework"};
   }
-  if (judgement.complaint.empty()) return std::nullopt;
+  if (check_outcome.complaint.empty()) return std::nullopt;
   return checkers::Finding{
-      .anomaly = std::string(harness::failure::predicate), .sentence = judgement.complaint, .variant = judgement.variant};
+      .anomaly = std::string(harness::failure::predicate), .sentence = check_outcome.complaint, .variant = check_outcome.variant};
 }
 
-CheckResult check_runs(const harness::System& judged, const harness::System& plain, const Given& given, harness::SeedRange seeds,
+CheckResult check_runs(const harness::System& checked, const harness::System& plain, const Given& given, harness::SeedRange seeds,
                        const CheckOptions& options) {
   checkers::register_rules({&predicate_rule, 1});
   test_process = ::getpid();
   const auto* stated = std::get_if<Scenario>(&given);
   const std::string text = stated != nullptr ? harness::write_scenario(*stated) : std::string(std::get<std::string_view>(given));
-  const auto [scenario, problems] = harness::read_scenario(judged, text, "property");
+  const auto [scenario, problems] = harness::read_scenario(checked, text, "property");
   std::string lines;
   for (const harness::Problem& problem : problems) lines += to_string(problem, "scenario") + "\n";
   if (!lines.empty()) return cannot_check(lines);

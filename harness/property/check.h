@@ -22,13 +22,13 @@
 namespace faultline::property {
 
 /// What a predicate returns: true or false; or a text that says what is wrong, and is empty if nothing is.
-struct Judgement {
-  Judgement(bool holds) : complaint(holds ? "" : "the predicate is false") {}
-  Judgement(std::string what_is_wrong) : complaint(std::move(what_is_wrong)) {}
-  Judgement(const char* what_is_wrong) : complaint(what_is_wrong) {}
+struct PredicateResult {
+  PredicateResult(bool holds) : complaint(holds ? "" : "the predicate is false") {}
+  PredicateResult(std::string what_is_wrong) : complaint(std::move(what_is_wrong)) {}
+  PredicateResult(const char* what_is_wrong) : complaint(what_is_wrong) {}
   /// Use this constructor for a predicate that can fail in several ways. Shrinking preserves the id
   /// and ignores the text.
-  Judgement(std::string id, std::string what_is_wrong) : complaint(std::move(what_is_wrong)), variant(std::move(id)) {}
+  PredicateResult(std::string id, std::string what_is_wrong) : complaint(std::move(what_is_wrong)), variant(std::move(id)) {}
 
   std::string complaint;
   std::string variant;
@@ -62,7 +62,7 @@ std::ostream& operator<<(std::ostream& out, const CheckResult& result);
 
 /// Makes a world with `options`, adds the nodes of the scenario's [system], calls
 /// faults.run(world), and checks the outcome.
-using WorldPredicate = std::function<Judgement(const sim::Options& options, Faults& faults)>;
+using WorldPredicate = std::function<PredicateResult(const sim::Options& options, Faults& faults)>;
 
 /// If the predicate throws, the exception becomes its failure message.
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const WorldPredicate& predicate,
@@ -71,11 +71,11 @@ CheckResult check_property(const Given& given, harness::SeedRange seeds, const W
 // --- for adapters of other systems ---
 
 /// Calls a predicate. Returns: its failure message as a finding; nothing if the predicate holds.
-std::optional<checkers::Finding> finding_of(const std::function<Judgement()>& predicate);
+std::optional<checkers::Finding> finding_of(const std::function<PredicateResult()>& predicate);
 
-/// Checks that no run of `judged` has a finding. The counterexample is a scenario of `plain`, which
+/// Checks that no run of `checked` has a finding. The counterexample is a scenario of `plain`, which
 /// is the same system without the predicate. `plain` must outlive the counterexample.
-CheckResult check_runs(const harness::System& judged, const harness::System& plain, const Given& given, harness::SeedRange seeds,
+CheckResult check_runs(const harness::System& checked, const harness::System& plain, const Given& given, harness::SeedRange seeds,
                        const CheckOptions& options);
 
 }  // namespace faultline::property

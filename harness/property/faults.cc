@@ -6,7 +6,7 @@ namespace faultline::property {
 
 void Faults::run(sim::World& world) {
   ENSURE(!run_.has_value());
-  harness::Run& run = run_.emplace(world, drawn_, options_);
+  harness::Run& run = run_.emplace(world, sampled_, options_);
   for (const auto* names : {&run.topology.servers, &run.topology.clients}) {
     for (const std::string& name : *names) {
       if (world.node_named(name) != sim::no_node) continue;

@@ -53,7 +53,7 @@ Result<> write_reports(const std::filesystem::path& folder, const reports::Summa
 }
 
 Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure, const RunRecord& record) {
-  const DrawnRun run = run_for_diagram(failure, record);
+  const SampledRun run = run_for_diagram(failure, record);
   const reports::Summary summary = summary_of(failure, run.result);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);

@@ -59,7 +59,7 @@ void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Tim
 
 }  // namespace
 
-DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
+SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   const std::vector<Time> instants = instants_of(failure.explanation, record);
   reports::Diagram diagram;
   if (instants.front() < Time{}) diagram.begin = Time(-record.set_up_time);
@@ -84,7 +84,7 @@ DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   diagram.messages = std::move(captured.messages);
   diagram.marks = std::move(captured.marks);
   diagram.faults = result.fault_times;
-  for (const std::string& server : topology_of(result.drawn).servers) diagram.lanes.push_back({server, false});
+  for (const std::string& server : topology_of(result.sampled).servers) diagram.lanes.push_back({server, false});
   const checkers::Finding finding = finding_to_report(failure, result);
   set_operations(diagram, result.is_log ? reports::operations_of(result.history) : result.operations, finding.witness);
   diagram.cycle = finding.cycle;

@@ -12,13 +12,13 @@
 
 namespace faultline::harness {
 
-struct DrawnRun {
+struct SampledRun {
   RunResult result;  // The result includes the run's trace.
   reports::Diagram diagram;
 };
 
 /// Runs the failure in this process. `record` comes from an earlier run of the same seed.
-DrawnRun run_for_diagram(const Failure& failure, const RunRecord& record);
+SampledRun run_for_diagram(const Failure& failure, const RunRecord& record);
 
 /// Builds a diagram from events alone, for a run whose process died.
 reports::Diagram diagram_of_events(std::span<const RunEvent> events);

@@ -31,19 +31,19 @@ Expect expectation_from(const Expect& stated, const std::string& main, const std
   return shown;
 }
 
-reports::Summary summary_of_setup(const Failure& failure, harness::Scenario drawn, harness::Expect expect) {
-  drawn.expect = std::move(expect);
-  reports::Summary summary{.name = drawn.name,
+reports::Summary summary_of_setup(const Failure& failure, harness::Scenario sampled, harness::Expect expect) {
+  sampled.expect = std::move(expect);
+  reports::Summary summary{.name = sampled.name,
                            .explanation = failure.explanation,
-                           .scenario = harness::write_scenario(drawn),
+                           .scenario = harness::write_scenario(sampled),
                            .seed = failure.seed,
-                           .settings = drawn.system->settings_in_words(drawn),
+                           .settings = sampled.system->settings_in_words(sampled),
                            .origin = failure.origin,
                            .needs = failure.needs,
                            .command = failure.command};
   for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
-  for (const std::string& name : drawn.bugs) {
-    const Bug& known = *drawn.system->catalog().find_bug(name);
+  for (const std::string& name : sampled.bugs) {
+    const Bug& known = *sampled.system->catalog().find_bug(name);
     summary.mistakes.push_back(fmt::format("{}: {} (right: {})", known.name, known.mistake, known.rule));
   }
   return summary;
@@ -52,8 +52,8 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario draw
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows;
   if (result.is_log) rows = reports::facts_in(reports::vacuity_text(result.log.vacuity));
-  for (const reports::Row& row : result.drawn.system->conditions(result.drawn)) rows.emplace_back(row.label, row.text);
-  if (!result.figures.empty()) rows.emplace_back("counted", figures_text(result.figures));
+  for (const reports::Row& row : result.sampled.system->conditions(result.sampled)) rows.emplace_back(row.label, row.text);
+  if (!result.metrics.empty()) rows.emplace_back("counted", metrics_text(result.metrics));
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
   if (!kinds.empty()) rows.emplace_back("injected", fmt::to_string(fmt::join(kinds, ", ")));
@@ -82,7 +82,7 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {
   const checkers::Finding finding = finding_to_report(failure, result);
   const Expect expect = expectation_from(failure.scenario.expect, finding.failure ? finding.anomaly : "", result.counts);
-  reports::Summary summary = summary_of_setup(failure, result.drawn, expect);
+  reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
   summary.verdict = to_string(result.outcome);
   summary.headline = "Every promise was kept in this run";
@@ -95,7 +95,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   }
   if (!finding.failure) summary.promise = summary.source = "";
 
-  set_harm(summary, result.log.harm, failure.harm_as_found);
+  set_impact(summary, result.log.impact, failure.impact_as_found);
   summary.hash = fmt::format("0x{:016x}", result.hash);
   summary.details = details_of(result);
   if (result.service) summary.service = reports::facts_of(reports::service_rows(*result.service));
@@ -108,7 +108,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
 }
 
 reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words) {
-  reports::Summary summary = summary_of_setup(failure, harness::draw(failure.scenario, failure.seed).scenario, {});
+  reports::Summary summary = summary_of_setup(failure, harness::sample(failure.scenario, failure.seed).scenario, {});
   summary.verdict = "crashed";
   summary.anomaly = harness::failure::crash;
   summary.headline = "The process of the run was " + how;

@@ -67,16 +67,16 @@ class LinearizableHistory {
       if (operation.ok()) ++succeeded;
     }
 
-    const linearizability::Result judged = linearizability::check(model_, possible);
+    const linearizability::Result checked = linearizability::check(model_, possible);
     const bool is_tolerated = std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
-    checkers::Verdict verdict = to_verdict(judged, is_tolerated);
-    if (const std::optional<std::string> sentence = sentence_of(judged)) verdict.findings.at(0).sentence = *sentence;
+    checkers::Verdict verdict = to_verdict(checked, is_tolerated);
+    if (const std::optional<std::string> sentence = sentence_of(checked)) verdict.findings.at(0).sentence = *sentence;
     run_.report(verdict);
 
     run_.count(linearizable_operations, possible.size());
     if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
-    add_figure({"operations", "operations", operations_.size()});
-    add_figure({"operations_ok", "of them ok", succeeded});
+    add_metric({"operations", "operations", operations_.size()});
+    add_metric({"operations_ok", "of them ok", succeeded});
   }
 
  private:
@@ -84,24 +84,24 @@ class LinearizableHistory {
 
   // The checker refers to processes and numbered events, but the reader of a run knows the clients
   // by name.
-  std::optional<std::string> sentence_of(const linearizability::Result& judged) const {
+  std::optional<std::string> sentence_of(const linearizability::Result& checked) const {
     std::string stuck;
     std::string others;
-    for (const linearizability::WitnessOperation& operation : judged.witness) {
+    for (const linearizability::WitnessOperation& operation : checked.witness) {
       const std::string text = "'" + operation.text + "' of " + shown_[operation.source].lane;
       if (operation.stuck) stuck = text;
       if (!operation.stuck) others += (others.empty() ? "" : ", ") + text;
     }
-    if (judged.outcome != checkers::Verdict::Outcome::invalid) return std::nullopt;
-    if (stuck.empty() || others.empty() || judged.witness.size() > 5) return std::nullopt;
+    if (checked.outcome != checkers::Verdict::Outcome::invalid) return std::nullopt;
+    if (stuck.empty() || others.empty() || checked.witness.size() > 5) return std::nullopt;
     return stuck + " is impossible in every order with " + others;
   }
 
   // A run may have several histories.
-  void add_figure(const Figure& figure) {
-    const auto known = std::ranges::find(run_.result.figures, figure.id, &Figure::id);
-    if (known == run_.result.figures.end()) return run_.result.figures.push_back(figure);
-    known->count += figure.count;
+  void add_metric(const Metric& metric) {
+    const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
+    if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);
+    known->count += metric.count;
   }
 
   void end(std::size_t operation, checkers::Outcome outcome) {

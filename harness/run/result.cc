@@ -6,9 +6,9 @@
 
 namespace faultline::harness {
 
-std::string figures_text(const std::vector<Figure>& figures) {
+std::string metrics_text(const std::vector<Metric>& metrics) {
   std::string text;
-  for (const Figure& figure : figures) text += (text.empty() ? "" : ", ") + std::to_string(figure.count) + " " + figure.noun;
+  for (const Metric& metric : metrics) text += (text.empty() ? "" : ", ") + std::to_string(metric.count) + " " + metric.noun;
   return text;
 }
 
@@ -20,9 +20,9 @@ std::vector<checkers::Finding> RunResult::tolerated_losses() const {
   return losses;
 }
 
-std::uint64_t RunResult::figure(std::string_view id) const {
-  const auto found = std::ranges::find(figures, id, &Figure::id);
-  return found == figures.end() ? 0 : found->count;
+std::uint64_t RunResult::metric(std::string_view id) const {
+  const auto found = std::ranges::find(metrics, id, &Metric::id);
+  return found == metrics.end() ? 0 : found->count;
 }
 
 std::string_view to_string(RunResult::Outcome outcome) {

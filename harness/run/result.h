@@ -26,14 +26,14 @@ struct FaultCount {
 
 /// A counter that a system keeps to show how much a run has tested. The counters of many seeds are
 /// added up.
-struct Figure {
+struct Metric {
   std::string id;  // The metric's key in JSON, such as "broker_starts".
   std::string noun;  // The text that follows the number, such as "starts of brokers".
   std::uint64_t count = 0;
 };
 
 /// Returns text such as "30 starts of brokers, 2 checks of logs".
-std::string figures_text(const std::vector<Figure>& figures);
+std::string metrics_text(const std::vector<Metric>& metrics);
 
 /// Records that a check of `subject` was skipped, and why.
 struct Exemption {
@@ -55,7 +55,7 @@ struct RunResult {
   std::vector<checkers::Finding> findings;
   /// A count for every anomaly that occurred, including tolerated ones.
   std::vector<checkers::AnomalyCount> counts;
-  Scenario drawn;  // The explicit scenario of this run.
+  Scenario sampled;  // The explicit scenario of this run.
   std::vector<std::string> mask;    // Describes in words what was sampled for this seed.
   std::vector<FaultCount> ordered;  // The counts of the scenario's faults, by kind.
   /// The effects of those faults in the world, by the simulator's fault kinds.
@@ -76,7 +76,7 @@ struct RunResult {
   checkers::LogHistory history;
   checkers::Verdict log;                        // The verdict on `history`.
   std::vector<reports::MissingRecord> missing;  // The first records that a program failed to write.
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
   std::optional<checkers::Service> service;  // If check() leaves this empty, the harness measures the service from `operations`.
@@ -86,7 +86,7 @@ struct RunResult {
   /// Returns the findings that report lost records but are not failures.
   std::vector<checkers::Finding> tolerated_losses() const;
   /// Returns 0 if there is no such counter.
-  std::uint64_t figure(std::string_view id) const;
+  std::uint64_t metric(std::string_view id) const;
 };
 
 std::string_view to_string(RunResult::Outcome outcome);

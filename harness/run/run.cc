@@ -53,7 +53,7 @@ std::string target_of(const sim::World& world, const sim::FaultEvent& event) {
 }  // namespace
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
-  return scenario.system->run(draw(scenario, seed), options);
+  return scenario.system->run(sample(scenario, seed), options);
 }
 
 Scenario forbidding_loss(Scenario scenario) {
@@ -61,10 +61,10 @@ Scenario forbidding_loss(Scenario scenario) {
   return scenario;
 }
 
-sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& options) {
-  const Scenario& scenario = drawn.scenario;
+sim::Options world_options_of(const SampledScenario& sampled, const RunOptions& options) {
+  const Scenario& scenario = sampled.scenario;
   sim::Options world;
-  world.seed = drawn.source.seed();
+  world.seed = sampled.source.seed();
   world.link.latency = delay_of(scenario.network.latency);
   world.disk.read_time = delay_of(Range<Duration>{50us, 200us});
   world.disk.write_time = delay_of(scenario.disk.write_latency);
@@ -77,18 +77,18 @@ sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& opti
   return world;
 }
 
-Run::Run(sim::World& simulated, const DrawnScenario& drawn, const RunOptions& options)
+Run::Run(sim::World& simulated, const SampledScenario& sampled, const RunOptions& options)
     : world(simulated),
-      scenario(drawn.scenario),
-      seed(drawn.source.seed()),
+      scenario(sampled.scenario),
+      seed(sampled.source.seed()),
       topology(topology_of(scenario)),
       events(world, options.on_event),
       options_(options),
       bugs_(bugs_of(scenario)),
       probes_([this](const Probe& probe, std::int32_t subject_id) { reached(probe, subject_id); }) {
   result.seed = seed;
-  result.drawn = scenario;
-  result.mask = drawn.mask;
+  result.sampled = scenario;
+  result.mask = sampled.mask;
 }
 
 sim::NodeId Run::add_node(const std::string& name, sim::Program program) {
@@ -128,7 +128,7 @@ void Run::report(const checkers::Verdict& verdict) {
     if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
   }
   if (verdict.outcome != checkers::Verdict::Outcome::unknown) return;
-  report({.anomaly = std::string(checkers::anomaly::surprise), .sentence = verdict.reason, .variant = "no-verdict"});
+  report({.anomaly = std::string(checkers::anomaly::unexpected_error), .sentence = verdict.reason, .variant = "no-verdict"});
 }
 
 std::uint64_t Run::faults_begun() const {
@@ -156,7 +156,7 @@ bool Run::begin(Deployment& deployment) {
       nodes_[name] = node;
     }
   }
-  nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_strike);
+  nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_injection);
   if (options_.on_built) options_.on_built(world, deployment);
   is_set_up_ = deployment.set_up();
   return is_set_up_;
@@ -203,7 +203,7 @@ void Run::reached(const Probe& probe, std::int32_t subject_id) {
 
 void Run::take(const Branch& branch) {
   world.reseed(static_cast<std::uint64_t>(branch.seed));
-  if (branch.calm) nemesis_->cease();
+  if (branch.fault_free) nemesis_->cease();
 }
 
 // The scenario's branches and the branch points are both scheduled here, so that a branch from a
@@ -212,7 +212,7 @@ void Run::schedule_branches() {
   for (const Branch& branch : scenario.branches) world.schedule(after(began_, branch.at), [this, &branch] { take(branch); });
   for (std::size_t i = 0; i < options_.branch_points.size(); ++i) {
     world.schedule(after(began_, options_.branch_points[i].at), [this, i] {
-      if (options_.on_branch_point(i)) take(result.drawn.branches.emplace_back(options_.branch_points[i]));
+      if (options_.on_branch_point(i)) take(result.sampled.branches.emplace_back(options_.branch_points[i]));
     });
   }
 }

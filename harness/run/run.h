@@ -38,17 +38,17 @@ struct RunOptions {
   /// Called when the workload begins, `set_up_time` after the start of the run.
   std::function<void(Duration set_up_time)> on_begin{};
   /// Called when a fault of the sampled scenario has hit `node`.
-  std::function<void(const FaultSpec& fault, const std::string& node)> on_strike{};
+  std::function<void(const FaultSpec& fault, const std::string& node)> on_injection{};
   /// Called when a node reaches a probe, between the start of the workload and the audit. `at`
   /// counts from the start of the workload.
   std::function<void(Duration at, const Probe& probe, const std::string& node)> on_probe{};
   /// Called ten times a second between the start of the workload and the audit.
   std::function<void(const Run& run, const Deployment& deployment)> on_tick{};
   /// At each of these instants of the workload, `on_branch_point` is called with the index in this
-  /// list, and returns whether the run takes that branch. RunResult::drawn lists the branches
+  /// list, and returns whether the run takes that branch. RunResult::sampled lists the branches
   /// taken. harness/campaign/branching.h forks at these points.
   std::vector<Branch> branch_points{};
-  std::function<bool(std::size_t place)> on_branch_point{};
+  std::function<bool(std::size_t index)> on_branch_point{};
 };
 
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
@@ -59,14 +59,14 @@ RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOp
 Scenario forbidding_loss(Scenario scenario);
 
 /// Returns the network, disk and scheduling options for a scenario.
-sim::Options world_options_of(const DrawnScenario& drawn, const RunOptions& options);
+sim::Options world_options_of(const SampledScenario& sampled, const RunOptions& options);
 
 /// A Deployment's view of its run.
 class Run {
  public:
-  /// Enables the scenario's known bugs for the lifetime of this object. Requires: `drawn` and
+  /// Enables the scenario's known bugs for the lifetime of this object. Requires: `sampled` and
   /// `options` outlive this object.
-  Run(sim::World& simulated, const DrawnScenario& drawn, const RunOptions& options);
+  Run(sim::World& simulated, const SampledScenario& sampled, const RunOptions& options);
 
   sim::World& world;
   const Scenario& scenario;  // Already sampled.

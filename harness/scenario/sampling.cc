@@ -27,14 +27,14 @@ void fix_parameter(const RandomSource& source, std::string_view key, std::option
   stated = standard ? std::optional(one_value(source.stream(key), stated.value_or(*standard))) : std::nullopt;
 }
 
-class FaultDrawing {
+class FaultSampler {
  public:
-  explicit FaultDrawing(DrawnScenario& drawn) : drawn_(drawn), scenario_(drawn.scenario), topology_(topology_of(scenario_)) {}
+  explicit FaultSampler(SampledScenario& sampled) : sampled_(sampled), scenario_(sampled.scenario), topology_(topology_of(scenario_)) {}
 
   void run() {
     for (FaultSpec& fault : scenario_.faults) fix_fault(fault);
     for (const auto& [name, family] : scenario_.chaos.families) {
-      if (drawn_.stays(SwarmGroup::chaos, "chaos." + name)) draw_family(name, family);
+      if (sampled_.stays(SwarmGroup::chaos, "chaos." + name)) sample_family(name, family);
     }
     scenario_.chaos = {};
     topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
@@ -46,12 +46,12 @@ class FaultDrawing {
   }
 
  private:
-  void draw_family(const std::string& name, const FaultFamily& family) {
+  void sample_family(const std::string& name, const FaultFamily& family) {
     const Chaos& chaos = scenario_.chaos;
     if (chaos.intensity.numerator == 0) return;
     const Duration until = std::min(chaos.until.value_or(scenario_.duration), scenario_.duration);
     const Duration mean = family.every / chaos.intensity.numerator * chaos.intensity.denominator;
-    RandomStream intervals = drawn_.source.child("chaos").stream(name);
+    RandomStream intervals = sampled_.source.child("chaos").stream(name);
     Duration at = chaos.from;
     for (std::size_t i = 0; i < max_faults_per_family; ++i) {
       at += intervals.exponential(mean) + 1us;
@@ -69,7 +69,7 @@ class FaultDrawing {
   void fix_fault(FaultSpec& fault) {
     const FaultInfo& info = info_of(fault.kind);
     if (fault.id.empty()) fault.id = free_id(std::string(info.name) + "@" + format_duration(fault.at.low));
-    const RandomSource source = fault_source(drawn_.source.seed(), fault.id);
+    const RandomSource source = fault_source(sampled_.source.seed(), fault.id);
     fault.at = one_value(source.stream("at"), fault.at);
     if (info.takes_node) pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
     // As a peer, "servers" means all other servers.
@@ -116,20 +116,20 @@ class FaultDrawing {
     return list;
   }
 
-  DrawnScenario& drawn_;
+  SampledScenario& sampled_;
   Scenario& scenario_;
   Topology topology_;
 };
 
 }  // namespace
 
-bool DrawnScenario::stays(SwarmGroup group, const std::string& what) {
+bool SampledScenario::stays(SwarmGroup group, const std::string& what) {
   if (std::ranges::count(scenario.swarm, group) == 0 || source.child("swarm").stream(what).chance({1, 2})) return true;
   mask.push_back(what + " off");
   return false;
 }
 
-void DrawnScenario::fix(const std::string& what, Range<std::int64_t>& range) {
+void SampledScenario::fix(const std::string& what, Range<std::int64_t>& range) {
   if (range.low == range.high) return;
   range = one_value(source.child("cluster").stream(what), range);
   mask.push_back(what + " = " + std::to_string(range.low));
@@ -139,20 +139,20 @@ RandomSource fault_source(std::uint64_t seed, std::string_view id) { return Rand
 
 const std::string& pick_name(RandomStream random, const std::vector<std::string>& names) {
   ENSURE(!names.empty());
-  const std::uint64_t draw = random.next();
+  const std::uint64_t sample = random.next();
   return *std::max_element(names.begin(), names.end(), [&](const std::string& a, const std::string& b) {
-    return std::pair(hash_text(a, draw), a) < std::pair(hash_text(b, draw), b);
+    return std::pair(hash_text(a, sample), a) < std::pair(hash_text(b, sample), b);
   });
 }
 
-DrawnScenario draw(const Scenario& scenario, std::uint64_t seed) {
-  DrawnScenario drawn{scenario, RandomSource(seed)};
-  if (scenario.buggify) drawn.scenario.buggify = drawn.stays(SwarmGroup::code, "buggify");
-  if (scenario.random_schedule) drawn.scenario.random_schedule = drawn.stays(SwarmGroup::code, "random_schedule");
-  scenario.system->draw(drawn);
-  FaultDrawing(drawn).run();
-  drawn.scenario.swarm.clear();
-  return drawn;
+SampledScenario sample(const Scenario& scenario, std::uint64_t seed) {
+  SampledScenario sampled{scenario, RandomSource(seed)};
+  if (scenario.buggify) sampled.scenario.buggify = sampled.stays(SwarmGroup::code, "buggify");
+  if (scenario.random_schedule) sampled.scenario.random_schedule = sampled.stays(SwarmGroup::code, "random_schedule");
+  scenario.system->sample(sampled);
+  FaultSampler(sampled).run();
+  sampled.scenario.swarm.clear();
+  return sampled;
 }
 
 }  // namespace faultline::harness

@@ -1,4 +1,4 @@
-// draw() turns a scenario and a seed into the scenario of that one run. In the result, every fault
+// sample() turns a scenario and a seed into the scenario of that one run. In the result, every fault
 // is explicit, every range is fixed, and every swarm switch is decided. The only randomness left is
 // what the clients and the simulator sample during the run.
 //
@@ -18,7 +18,7 @@
 namespace faultline::harness {
 
 /// A scenario during and after sampling.
-struct DrawnScenario {
+struct SampledScenario {
   Scenario scenario;
   RandomSource source;
   /// A human-readable list of what was switched off and what was sampled: "chaos.kill off", "knob x
@@ -32,7 +32,7 @@ struct DrawnScenario {
   void fix(const std::string& what, Range<std::int64_t>& range);
 };
 
-DrawnScenario draw(const Scenario& scenario, std::uint64_t seed);
+SampledScenario sample(const Scenario& scenario, std::uint64_t seed);
 
 /// Returns the random streams of the fault called `id`.
 RandomSource fault_source(std::uint64_t seed, std::string_view id);

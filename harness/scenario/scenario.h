@@ -106,7 +106,7 @@ struct Chaos {
 struct Branch {
   Duration at{};
   std::int64_t seed = 1;
-  bool calm = false;  // If true, no fault begins from `at` on. Active faults continue as scheduled.
+  bool fault_free = false;  // If true, no fault begins from `at` on. Active faults continue as scheduled.
 
   bool operator==(const Branch&) const = default;
 };

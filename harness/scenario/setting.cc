@@ -88,8 +88,8 @@ void mark(Node& node, Position at) {
 }
 
 Node& add_entry(Node& table, const std::string& key, Position at) {
-  const auto place = std::ranges::lower_bound(table.entries, key, {}, &Node::Entry::key);
-  Node& added = table.entries.insert(place, Node::Entry{key, Node(), at})->value;
+  const auto iterator = std::ranges::lower_bound(table.entries, key, {}, &Node::Entry::key);
+  Node& added = table.entries.insert(iterator, Node::Entry{key, Node(), at})->value;
   added.at = at;
   return added;
 }

@@ -129,7 +129,7 @@ template <class Enum>
 void read_value(const Source& source, Enum& value) {
   std::vector<std::string_view> words;
   for (const auto& [candidate, name] : names_of(value)) words.push_back(name);
-  if (const std::optional<std::size_t> place = source.one_of(words)) value = names_of(value)[*place].first;
+  if (const std::optional<std::size_t> index = source.one_of(words)) value = names_of(value)[*index].first;
 }
 
 template <class Enum>

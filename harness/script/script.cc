@@ -46,7 +46,7 @@ std::vector<Test::Line> Test::lines_of(std::string_view text) {
   return lines;
 }
 
-Test Test::draw(std::span<const File> files, std::span<const std::string> named, RandomStream& random) {
+Test Test::sample(std::span<const File> files, std::span<const std::string> named, RandomStream& random) {
   std::vector<std::pair<const File*, std::size_t>> all;
   for (const File& file : files) {
     const std::size_t count = std::ranges::count(named, file.name) > 0 ? count_tests(file.text) : 0;
@@ -101,7 +101,7 @@ Result<std::optional<Step>> Test::read(const Line& line) {
   const std::string text = TRY(expand(line.text)) + " ";
   const std::size_t verb_end = text.find(' ');
   const std::size_t arrow = std::min({text.find(" => "), text.find(" ~> "), text.size() - 1});
-  return std::optional(Step{.place = std::string(file_) + ":" + std::to_string(line.number),
+  return std::optional(Step{.location = std::string(file_) + ":" + std::to_string(line.number),
                             .verb = text.substr(0, verb_end),
                             .request = TRY(parse_fields(text.substr(verb_end, arrow - verb_end))),
                             .pattern = with_errors(TRY(parse_fields(text.substr(std::min(arrow + 3, text.size()))))),
@@ -120,10 +120,10 @@ Result<std::optional<Step>> Test::next() {
 
 checkers::Finding Test::refusal(const Step& step, std::string_view client, std::string_view response) const {
   return {.anomaly = std::string(step.is_awaited ? checkers::anomaly::never_happened : checkers::anomaly::wrong_response),
-          .sentence = "in the test '" + name + "' (" + step.place + "), " + std::string(client) + " sent " + step.verb + " " +
+          .sentence = "in the test '" + name + "' (" + step.location + "), " + std::string(client) + " sent " + step.verb + " " +
                       shortened(to_string(step.request)) + ", expected " + shortened(to_string(step.pattern)) + ", and got " +
                       shortened(std::string(response)),
-          .variant = step.place};
+          .variant = step.location};
 }
 
 std::string problem_with(std::span<const File> files, std::span<const std::string> named) {

@@ -22,7 +22,7 @@ struct File {
 };
 
 struct Step {
-  std::string place;  // "topics:12"
+  std::string location;  // "topics:12"
   std::string verb;  // The name of a request, or an instruction to the system's client.
   Value request;
   Value pattern;            // Includes the field `errors`, which is [] unless the step names errors.
@@ -33,7 +33,7 @@ struct Step {
 class Test {
  public:
   /// Picks a random test from the files listed in `named`. Requires: there is such a test.
-  static Test draw(std::span<const File> files, std::span<const std::string> named, RandomStream& random);
+  static Test sample(std::span<const File> files, std::span<const std::string> named, RandomStream& random);
 
   /// Returns: nothing after the last step. Errors: malformed, with the position in the script.
   Result<std::optional<Step>> next();

@@ -49,7 +49,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
 bool RunOutcome::has(std::string_view rule) const { return std::ranges::find(failed, rule) != failed.end(); }
 
 RunOutcome outcome_of(const harness::RunResult& result) {
-  RunOutcome outcome{.hash = result.hash, .harm = result.log.harm};
+  RunOutcome outcome{.hash = result.hash, .impact = result.log.impact};
   for (const checkers::Finding& finding : result.findings) {
     add_once(outcome.failed, finding.anomaly);
     add_once(outcome.reasons, Reason{finding.anomaly, finding.variant});
@@ -71,7 +71,7 @@ bool Signature::same_reason(const RunOutcome& other) const {
 
 bool Signature::matches(const RunOutcome& other) const { return same_reason(other) && first.has(other.failed.front()); }
 
-bool Signature::same_harm(const RunOutcome& other) const {
+bool Signature::same_impact(const RunOutcome& other) const {
   return checkers::is_loss(rule) ? std::ranges::any_of(other.failed, checkers::is_loss) : same_reason(other);
 }
 

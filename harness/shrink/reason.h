@@ -39,7 +39,7 @@ struct RunOutcome {
   std::uint64_t hash = 0;         // A hash of everything that happened.
   std::vector<Reason> reasons{};  // The reasons of the run's findings, each listed once.
   std::string crash{};            // How the run's process died. After a crash, no other rule is listed.
-  checkers::Harm harm{};
+  checkers::Impact impact{};
 
   bool has(std::string_view rule) const;
 };
@@ -57,7 +57,7 @@ struct Signature {
   bool matches(const RunOutcome& other) const;
   /// Returns whether `other` has the same impact, whatever the cause. All rules about lost records
   /// count as one impact, because the readers determine which rule shows a loss.
-  bool same_harm(const RunOutcome& other) const;
+  bool same_impact(const RunOutcome& other) const;
 
  private:
   bool same_reason(const RunOutcome& other) const;

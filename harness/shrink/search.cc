@@ -235,11 +235,11 @@ class Search {
       smaller.push_back(with_times(best_.scenario, times));
     }
     while (const std::optional<Found> found = find_failing(smaller)) {
-      if (!always_fails || fails_with_new_seeds(smaller[found->place])) {
-        go_on_with(std::move(smaller[found->place]), found->seed);
+      if (!always_fails || fails_with_new_seeds(smaller[found->position])) {
+        go_on_with(std::move(smaller[found->position]), found->seed);
         return true;
       }
-      smaller.erase(smaller.begin(), smaller.begin() + static_cast<std::ptrdiff_t>(found->place) + 1);
+      smaller.erase(smaller.begin(), smaller.begin() + static_cast<std::ptrdiff_t>(found->position) + 1);
     }
     return false;
   }
@@ -248,8 +248,8 @@ class Search {
   std::optional<std::size_t> step(std::vector<Scenario> smaller) {
     const std::optional<Found> found = find_failing(smaller);
     if (!found) return std::nullopt;
-    go_on_with(std::move(smaller[found->place]), found->seed);
-    return found->place;
+    go_on_with(std::move(smaller[found->position]), found->seed);
+    return found->position;
   }
 
   void go_on_with(Scenario scenario, std::uint64_t seed) {
@@ -260,7 +260,7 @@ class Search {
   }
 
   struct Found {
-    std::size_t place;
+    std::size_t position;
     std::uint64_t seed;
   };
 
@@ -277,7 +277,7 @@ class Search {
     }
 
     std::vector<Candidate> candidates;
-    const auto place_of = [&](const Candidate& candidate) {
+    const auto position_of = [&](const Candidate& candidate) {
       return static_cast<std::size_t>(candidate.scenario - smaller.data());
     };
     for (const std::uint64_t seed : seeds()) {
@@ -291,11 +291,11 @@ class Search {
       const std::optional<std::size_t> failing = first_failing_(candidates);
       if (!failing && options_.stop()) break;  // Not all candidates have run.
       for (std::size_t i = 0; i < failing.value_or(candidates.size()); ++i)
-        passed_.emplace(names[place_of(candidates[i])], candidates[i].seed);
+        passed_.emplace(names[position_of(candidates[i])], candidates[i].seed);
       if (!failing) break;
 
       const Candidate found = candidates[*failing];
-      if (options_.same_cause(found)) return Found{.place = place_of(found), .seed = found.seed};
+      if (options_.same_cause(found)) return Found{.position = position_of(found), .seed = found.seed};
       candidates.erase(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
       std::erase_if(candidates, [&](const Candidate& other) { return other.scenario == found.scenario; });
     }

@@ -43,10 +43,10 @@ class ShrinkRuns {
     std::optional<std::size_t> failing;
     std::vector<bool> ended(candidates.size());
     std::size_t settled = 0;  // All candidates before this index have ended.
-    const auto take = [&](std::size_t place, const RunOutcome& failures) {
-      ended[place] = true;
+    const auto take = [&](std::size_t index, const RunOutcome& failures) {
+      ended[index] = true;
       while (settled < ended.size() && ended[settled]) ++settled;
-      if (signature_.matches(failures) && (!failing || place < *failing)) failing = place;
+      if (signature_.matches(failures) && (!failing || index < *failing)) failing = index;
     };
     const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
     const std::uint64_t runs_before = progress_.runs;
@@ -67,11 +67,11 @@ class ShrinkRuns {
   std::uint64_t count() const { return progress_.runs; }
 
  private:
-  void run_all(std::span<const Candidate> runs, bool twice, const std::function<void(std::size_t place, RunOutcome)>& take,
+  void run_all(std::span<const Candidate> runs, bool twice, const std::function<void(std::size_t index, RunOutcome)>& take,
                const std::function<bool()>& enough) {
-    const auto ended = [&](std::size_t place, const RunOutcome& outcome) {
+    const auto ended = [&](std::size_t index, const RunOutcome& outcome) {
       ++progress_.runs;
-      take(place, outcome);
+      take(index, outcome);
     };
     const auto run = [&](const harness::Scenario& scenario, std::uint64_t seed) {
       RunOutcome outcome = options_.run(scenario, seed);
@@ -92,8 +92,8 @@ class ShrinkRuns {
 harness::Scenario tidied(harness::Scenario scenario) {
   scenario.system->drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
-    const bool draws = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
-    if (!draws) fault.id.clear();
+    const bool samples = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
+    if (!samples) fault.id.clear();
   }
   return scenario;
 }
@@ -141,20 +141,20 @@ void excuse_vacuity(harness::Scenario& scenario) {
 
 Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
   ShrinkRuns runs(options);
-  harness::Scenario drawn = harness::draw(scenario, seed).scenario;
-  drawn.expect = {};
-  const RunOutcome failures = TRY(runs.failures_of({&drawn, seed}, true, options.stop));
+  harness::Scenario sampled = harness::sample(scenario, seed).scenario;
+  sampled.expect = {};
+  const RunOutcome failures = TRY(runs.failures_of({&sampled, seed}, true, options.stop));
   runs.look_for(TRY(signature_of(failures, scenario.expect, options.rule)));
 
-  const harness::Scenario tidy = tidied(drawn);
+  const harness::Scenario tidy = tidied(sampled);
   const bool still_fails = runs.fails(tidy, seed);
-  const std::vector<Remedy> remedies = remedies_of(drawn, seed, runs);
+  const std::vector<Remedy> remedies = remedies_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
     const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
   Smallest smallest = find_smallest(
-      still_fails ? tidy : drawn, seed, [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
+      still_fails ? tidy : sampled, seed, [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
       {.max_tries = options.max_tries,
        .rule = runs.rule(),
        .stop = options.stop,
@@ -175,9 +175,9 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, con
   shrunk.minimal = smallest.minimal;
   shrunk.tries = smallest.tries;
   shrunk.runs = runs.count();
-  shrunk.faults_before = drawn.faults.size();
-  shrunk.harm_before = failures.harm;
-  shrunk.harm = left.harm;
+  shrunk.faults_before = sampled.faults.size();
+  shrunk.impact_before = failures.impact;
+  shrunk.impact = left.impact;
   return shrunk;
 }
 

@@ -52,8 +52,8 @@ struct Shrunk {
   std::uint64_t tries = 0;  // The number of seeds with which each smaller scenario was run.
   std::uint64_t runs = 0;   // The total number of runs.
   std::size_t faults_before = 0;
-  checkers::Harm harm_before{};  // The impact of the original run.
-  checkers::Harm harm{};
+  checkers::Impact impact_before{};  // The impact of the original run.
+  checkers::Impact impact{};
 };
 
 /// Requires: problems_of(scenario) is empty.

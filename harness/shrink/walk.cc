@@ -15,9 +15,9 @@ Duration nudged(Duration time, Duration scale, RandomStream& random) {
   return std::chrono::abs(time + std::chrono::round<std::chrono::milliseconds>(random.between(-reach, reach)));
 }
 
-void move_fault(harness::Scenario& scenario, std::size_t place, RandomStream& random) {
-  harness::FaultSpec fault = std::move(scenario.faults[place]);
-  scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(place));
+void move_fault(harness::Scenario& scenario, std::size_t index, RandomStream& random) {
+  harness::FaultSpec fault = std::move(scenario.faults[index]);
+  scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(index));
   fault.at.low = fault.at.high = std::min(nudged(fault.at.low, scenario.duration, random), scenario.duration);
   const auto later = std::ranges::find_if(scenario.faults, [&](const auto& other) { return other.at.low > fault.at.low; });
   scenario.faults.insert(later, std::move(fault));
@@ -40,11 +40,11 @@ void exchange_fault(harness::FaultSpec& fault, std::vector<harness::FaultSpec> o
 }
 
 void drop_fault(harness::Scenario& scenario, RandomStream& random) {
-  const std::size_t place = random.below(scenario.faults.size());
-  if (place + 1 < scenario.faults.size() && random.chance({1, 2})) {
-    scenario = without_stretch(std::move(scenario), place, 1);
+  const std::size_t index = random.below(scenario.faults.size());
+  if (index + 1 < scenario.faults.size() && random.chance({1, 2})) {
+    scenario = without_stretch(std::move(scenario), index, 1);
   } else {
-    scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(place));
+    scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(index));
   }
 }
 
@@ -52,11 +52,11 @@ void drop_fault(harness::Scenario& scenario, RandomStream& random) {
 
 harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first, RandomStream& random) {
   for (std::int64_t changes = random.between(1, 3); changes > 0; --changes) {
-    const std::size_t place = random.below(scenario.faults.size());
+    const std::size_t index = random.below(scenario.faults.size());
     switch (random.below(3)) {
-      case 0: move_fault(scenario, place, random); break;
+      case 0: move_fault(scenario, index, random); break;
       case 1: change_pause(scenario, first.duration, random); break;
-      default: exchange_fault(scenario.faults[place], first.faults, random);
+      default: exchange_fault(scenario.faults[index], first.faults, random);
     }
   }
   while (scenario.faults.size() > 1 && random.chance({2, 5})) drop_fault(scenario, random);

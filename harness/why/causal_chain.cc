@@ -49,15 +49,15 @@ class ChainMaker {
     const std::size_t least = least_reactions + (tells_witness() ? 0 : chosen_.size() / 2);
     choose(Weight::alarming, chosen_.size() + most_alarming, links_.size());
     // Once the subject has been affected, its later events are only consequences.
-    const bool harmed = of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
-    const std::size_t end = harmed && links_[*chosen_.rbegin()].event.at >= pivot_ ? *chosen_.rbegin() : links_.size();
+    const bool affected = of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
+    const std::size_t end = affected && links_[*chosen_.rbegin()].event.at >= pivot_ ? *chosen_.rbegin() : links_.size();
     choose(Weight::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
     choose(Weight::routine, of_safety_ ? least : most_reactions - 1, end);
     choose_messages();
     choose_faults();
 
     std::vector<reports::Cause> chain;
-    for (const std::size_t place : chosen_) chain.push_back(cause_of(links_[place]));
+    for (const std::size_t index : chosen_) chain.push_back(cause_of(links_[index]));
     if (violation_.root) {
       const reports::Cause root = cause_of({*violation_.root});
       chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at), root);
@@ -129,8 +129,8 @@ class ChainMaker {
 
     for (const RunEvent& operation : violation_.witness) {
       if (operation.at > violation_.at) continue;
-      const auto place = std::ranges::upper_bound(links_, operation.at, {}, [](const Link& link) { return link.event.at; });
-      links_.insert(place, {operation, true, {operation.node}})->event.role = Role::step;
+      const auto iterator = std::ranges::upper_bound(links_, operation.at, {}, [](const Link& link) { return link.event.at; });
+      links_.insert(iterator, {operation, true, {operation.node}})->event.role = Role::step;
     }
   }
 
@@ -156,10 +156,10 @@ class ChainMaker {
   void choose_trail() {
     std::set<std::pair<std::string, std::string>> told;
     for (const bool steps : {true, false}) {
-      for (std::size_t place = 0; place < links_.size() && chosen_.size() < most_of_trail; ++place) {
-        const RunEvent& event = links_[place].event;
-        if (!links_[place].on_trail || is_message(event) || (event.role == Role::step) != steps) continue;
-        if (told.emplace(event.node, event.text).second) chosen_.insert(place);
+      for (std::size_t index = 0; index < links_.size() && chosen_.size() < most_of_trail; ++index) {
+        const RunEvent& event = links_[index].event;
+        if (!links_[index].on_trail || is_message(event) || (event.role == Role::step) != steps) continue;
+        if (told.emplace(event.node, event.text).second) chosen_.insert(index);
       }
     }
   }
@@ -168,11 +168,11 @@ class ChainMaker {
   void choose(Weight weight, std::size_t up_to, std::size_t end) {
     std::map<std::tuple<std::size_t, bool, std::string, std::string>, std::pair<Duration, std::size_t>> nearest;
     std::size_t faults = 0;
-    for (std::size_t place = 0; place < end; ++place) {
-      const RunEvent& event = links_[place].event;
+    for (std::size_t index = 0; index < end; ++index) {
+      const RunEvent& event = links_[index].event;
       if (event.role == Role::fault) ++faults;
-      if (event.weight != weight || event.role == Role::fault || is_message(event) || links_[place].on_trail) continue;
-      const std::pair entry(distance(event), place);
+      if (event.weight != weight || event.role == Role::fault || is_message(event) || links_[index].on_trail) continue;
+      const std::pair entry(distance(event), index);
       auto& best =
           nearest.try_emplace({faults, tells_witness() && event.at > pivot_, event.node, event.kind}, entry).first->second;
       best = std::min(best, entry);
@@ -197,29 +197,29 @@ class ChainMaker {
   // witness or to a chosen link.
   void choose_messages() {
     std::set<std::pair<std::pair<int, Duration>, std::size_t>> ranked;
-    for (std::size_t place = 0; place < links_.size(); ++place) {
-      const RunEvent& message = links_[place].event;
+    for (std::size_t index = 0; index < links_.size(); ++index) {
+      const RunEvent& message = links_[index].event;
       if (!is_message(message)) continue;
       const bool handled = std::ranges::any_of(chosen_, [&](auto link) { return is_handling_of(links_[link].event, message); });
-      if (!handled && !links_[place].on_trail) continue;
-      const int doubts = (handled ? 0 : 2) + (links_[place].on_trail ? 0 : 1) + (message.role == Role::late_request ? 0 : 2);
-      ranked.insert({{doubts, distance(message)}, place});
+      if (!handled && !links_[index].on_trail) continue;
+      const int doubts = (handled ? 0 : 2) + (links_[index].on_trail ? 0 : 1) + (message.role == Role::late_request ? 0 : 2);
+      ranked.insert({{doubts, distance(message)}, index});
     }
     take_first(ranked, chosen_.size() + most_messages);
   }
 
   void choose_faults() {
     std::set<std::pair<Duration, std::size_t>> ranked;
-    for (std::size_t place = 0; place < links_.size(); ++place) {
-      if (links_[place].event.role == Role::fault) ranked.emplace(distance(links_[place].event), place);
+    for (std::size_t index = 0; index < links_.size(); ++index) {
+      if (links_[index].event.role == Role::fault) ranked.emplace(distance(links_[index].event), index);
     }
     take_first(ranked, chosen_.size() + most_faults);
   }
 
   template <class Rank>
   void take_first(const std::set<std::pair<Rank, std::size_t>>& ranked, std::size_t up_to) {
-    for (const auto& [rank, place] : ranked) {
-      if (chosen_.size() < up_to) chosen_.insert(place);
+    for (const auto& [rank, position] : ranked) {
+      if (chosen_.size() < up_to) chosen_.insert(position);
     }
   }
 

@@ -23,7 +23,7 @@ class Curve {
   void fill(std::uint32_t count) {
     std::vector<harness::Branch> branches;
     for (const auto& [at, point] : points_) {
-      for (std::uint32_t i = point.calm.runs; i < count; ++i) branches.push_back({at, i + 1, true});
+      for (std::uint32_t i = point.fault_free.runs; i < count; ++i) branches.push_back({at, i + 1, true});
       for (std::uint32_t i = point.as_planned.runs; i < count && at <= plan_.faults_until; ++i)
         branches.push_back({at, i + 1, false});
     }
@@ -31,17 +31,17 @@ class Curve {
     for (std::size_t i = 0; i < branches.size(); ++i) {
       if (!failed[i]) continue;
       reports::Outlook& point = points_[branches[i].at];
-      reports::Odds& odds = branches[i].calm ? point.calm : point.as_planned;
+      reports::Odds& odds = branches[i].fault_free ? point.fault_free : point.as_planned;
       ++odds.runs;
       if (*failed[i]) ++odds.failed;
-      if (point.at > plan_.faults_until) point.as_planned = point.calm;
+      if (point.at > plan_.faults_until) point.as_planned = point.fault_free;
     }
   }
 
   std::vector<reports::Outlook> measured() const {
     std::vector<reports::Outlook> curve;
     for (const auto& [at, point] : points_) {
-      if (point.calm.runs > 0 && point.as_planned.runs > 0) curve.push_back(point);
+      if (point.fault_free.runs > 0 && point.as_planned.runs > 0) curve.push_back(point);
     }
     return curve;
   }
@@ -57,9 +57,9 @@ class Curve {
 std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run) {
   Curve curve(plan, run);
   for (int i = 0; i <= even_steps; ++i) curve.add(std::chrono::ceil<std::chrono::milliseconds>(plan.end * i / even_steps));
-  for (const Duration strike : plan.strikes) {
-    curve.add(strike);  // A branch starts before a fault at the same instant.
-    curve.add(strike + finest_step);
+  for (const Duration injection : plan.injection_times) {
+    curve.add(injection);  // A branch starts before a fault at the same instant.
+    curve.add(injection + finest_step);
   }
   // Start with few branches per instant, so that the whole curve is covered even if time runs out.
   for (std::uint32_t count = 1; count < plan.branches; count *= 4) curve.fill(count);
@@ -77,7 +77,7 @@ std::optional<reports::Decision> decision_in(const std::vector<reports::Outlook>
   std::optional<reports::Decision> decision;
   std::int64_t steepest = least_rise_percent;
   for (std::size_t i = 1; i < curve.size(); ++i) {
-    const std::int64_t rise = percent_failed(curve[i].calm) - percent_failed(curve[i - 1].calm);
+    const std::int64_t rise = percent_failed(curve[i].fault_free) - percent_failed(curve[i - 1].fault_free);
     if (rise < steepest) continue;
     steepest = rise;
     decision = {curve[i - 1].at, curve[i].at};

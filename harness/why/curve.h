@@ -18,7 +18,7 @@ namespace faultline::harness {
 using RunBranches = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
 
 struct CurvePlan {
-  std::vector<Duration> strikes{};  // The injection times of the faults to examine closely.
+  std::vector<Duration> injection_times{};  // The injection times of the faults to examine closely.
   Duration faults_until{};  // After this time, a fault-free branch equals the planned branch.
   Duration end{};
   std::uint32_t branches = 1;  // The number of branches per kind and instant.

@@ -33,9 +33,9 @@ class Experiments {
 
   std::vector<std::optional<bool>> branch(const harness::Scenario& scenario, const std::vector<harness::Branch>& branches) {
     std::vector<std::optional<bool>> failed(branches.size());
-    const auto answer = [](std::size_t, const harness::RunResult& result) { return encode(outcome_of(result)); };
+    const auto summarize = [](std::size_t, const harness::RunResult& result) { return encode(outcome_of(result)); };
     if (!out_of_time())
-      run_branches(scenario, seed_, {.branches = branches, .jobs = options_.jobs, .answer = answer}, into(failed).of_pool());
+      run_branches(scenario, seed_, {.branches = branches, .jobs = options_.jobs, .summarize = summarize}, into(failed).of_pool());
     return failed;
   }
 
@@ -70,9 +70,9 @@ class Experiments {
   }
 
   OutcomeEvents into(std::vector<std::optional<bool>>& failed) {
-    const auto take = [this, &failed](std::size_t place, const RunOutcome& outcome) {
+    const auto take = [this, &failed](std::size_t index, const RunOutcome& outcome) {
       ++runs_;
-      failed[place] = signature_.same_harm(outcome);
+      failed[index] = signature_.same_impact(outcome);
     };
     return {.on_outcome = take,
             .on_tick = [this] { options_.on_progress(doing_, runs_); },
@@ -90,14 +90,14 @@ class Experiments {
   bool complete_ = true;
 };
 
-CurvePlan curve_plan(const harness::Scenario& drawn, const std::vector<reports::Cause>& chain, std::uint32_t branches) {
+CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports::Cause>& chain, std::uint32_t branches) {
   CurvePlan plan{.end = std::max(chain.back().at, Duration{}) + 1ns, .branches = branches};
   for (const reports::Cause& cause : chain) {
-    if (cause.kind == reports::Cause::Kind::fault) plan.strikes.push_back(cause.at);
+    if (cause.kind == reports::Cause::Kind::fault) plan.injection_times.push_back(cause.at);
   }
-  const Topology topology = topology_of(drawn);
-  for (const harness::FaultSpec& fault : drawn.faults) {
-    plan.faults_until = std::max(plan.faults_until, waits_for_target(topology, fault) ? drawn.duration : fault.at.low);
+  const Topology topology = topology_of(sampled);
+  for (const harness::FaultSpec& fault : sampled.faults) {
+    plan.faults_until = std::max(plan.faults_until, waits_for_target(topology, fault) ? sampled.duration : fault.at.low);
   }
   return plan;
 }
@@ -115,7 +115,7 @@ void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& 
 
 }  // namespace
 
-reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const RunRecord& record, const Signature& signature,
+reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record, const Signature& signature,
                              Duration budget, const InvestigateOptions& options) {
   const WallClock::time_point started = WallClock::now();
   const Violation& violation = *record.violation_of(signature.rule);
@@ -127,12 +127,12 @@ reports::Explanation explain(const Scenario& drawn, std::uint64_t seed, const Ru
 
   Experiments experiments(signature, seed, options);
   experiments.turn_to("running branches", started + budget / 2);
-  explanation.curve = measure_curve(curve_plan(drawn, explanation.chain, options.branches),
-                                    [&](const std::vector<Branch>& branches) { return experiments.branch(drawn, branches); });
+  explanation.curve = measure_curve(curve_plan(sampled, explanation.chain, options.branches),
+                                    [&](const std::vector<Branch>& branches) { return experiments.branch(sampled, branches); });
   // With only a few branches, a step in the curve may be random noise.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
   experiments.turn_to("leaving out parts", started + budget);
-  PartExperiments tried = try_parts(drawn, options.branches, std::bind_front(&Experiments::odds, &experiments));
+  PartExperiments tried = try_parts(sampled, options.branches, std::bind_front(&Experiments::odds, &experiments));
   explanation.whole = tried.whole;
   explanation.parts = std::move(tried.parts);
   std::vector<RunEvent> events = record.events;

@@ -4,7 +4,7 @@
 
 namespace faultline::harness {
 
-reports::Decoder Explainer::add_event_sources(RunOptions&, const Scenario& drawn) const { return drawn.system->decoder(); }
+reports::Decoder Explainer::add_event_sources(RunOptions&, const Scenario& sampled) const { return sampled.system->decoder(); }
 
 Violation Explainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
   std::vector<Time> times;

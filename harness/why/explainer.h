@@ -28,7 +28,7 @@ class Explainer {
   /// Adds listeners to `options` that report changes inside the servers to `options.on_event`.
   /// Existing listeners are kept.
   /// Returns: the decoder for the messages of that run.
-  virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const;
+  virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const;
   /// Describes the finding in words, with its times and its subjects.
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
   /// Adds the witness, its spans and the interests to a violation whose root is already set.

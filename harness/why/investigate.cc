@@ -48,12 +48,12 @@ Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
           .settings = found.settings,
           .origin = found.origin.empty() ? origin : found.origin + " " + origin,
           .needs = shrunk.needs,
-          .harm_as_found = found.harm_as_found.value_or(shrunk.harm_before),
+          .impact_as_found = found.impact_as_found.value_or(shrunk.impact_before),
           .shrunk = shrunk};
 }
 
 struct Recorded {
-  Scenario drawn;
+  Scenario sampled;
   RunRecord record;
   Result<Signature> signature;
 };
@@ -61,10 +61,10 @@ struct Recorded {
 // Both versions of the scenario make the same run, event for event. They differ in what counts as a failure.
 Result<Recorded> record_failure(const Failure& failure) {
   const auto record_of = [&](const Scenario& scenario) -> Result<Recorded> {
-    Scenario drawn = draw(scenario, failure.seed).scenario;
-    RunRecord record = TRY(record_run(drawn, failure.seed));
+    Scenario sampled = sample(scenario, failure.seed).scenario;
+    RunRecord record = TRY(record_run(sampled, failure.seed));
     Result<Signature> signature = signature_of(record.outcome, scenario.expect, failure.rule);
-    return Recorded{std::move(drawn), std::move(record), std::move(signature)};
+    return Recorded{std::move(sampled), std::move(record), std::move(signature)};
   };
   Recorded recorded = TRY(record_of(failure.scenario));
   const Scenario strict = forbidding_loss(failure.scenario);
@@ -99,7 +99,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   if (recorded.record.outcome.crash.empty()) failure.recorded_hash = recorded.record.outcome.hash;
   if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
   if (!explained && recorded.signature) {
-    explanation = explain(recorded.drawn, failure.seed, recorded.record, *recorded.signature, budget, options);
+    explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature, budget, options);
     failure.rule = explanation.rule;
   }
 

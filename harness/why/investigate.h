@@ -36,7 +36,7 @@ struct Failure {
   std::string origin{};  // A sentence that says where the failure came from.
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
-  std::optional<checkers::Harm> harm_as_found{};  // The impact in the run before shrinking.
+  std::optional<checkers::Impact> impact_as_found{};  // The impact in the run before shrinking.
   // Only investigate() sets the following fields.
   std::optional<Shrunk> shrunk{};  // The result of shrinking, if shrinking was done.
   std::string written_to{};  // The folder of the artifact, if an artifact was written.

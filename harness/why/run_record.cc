@@ -52,7 +52,7 @@ RunEvent abandoned_event(const reports::Message& message, bool is_request) {
 
 // Returns the first violation of each rule.
 std::vector<Violation> violations_of(const RunResult& result, std::span<const RunEvent> events) {
-  const Explainer& explainer = explainer_of(result.drawn);
+  const Explainer& explainer = explainer_of(result.sampled);
   std::vector<Violation> all;
   std::vector<Violation> firsts;
   for (const checkers::Finding& finding : result.findings) {
@@ -69,7 +69,7 @@ std::vector<Violation> violations_of(const RunResult& result, std::span<const Ru
 
 // The events go into `queue` as they happen, so that they outlive this process. Each event is
 // tagged with the set-up time, once that time is known.
-RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const SharedQueue& queue) {
+RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed, const SharedQueue& queue) {
   std::vector<RunEvent> events;
   Duration set_up_time{};
   const EventListener listener = [&](RunEvent event) {
@@ -84,19 +84,19 @@ RunRecord run_with_listeners(const Scenario& drawn, std::uint64_t seed, const Sh
     world = &built;
     const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
       // A request can outlive its sender, or be overtaken, without any delay.
-      const bool on_time = is_request && message.arrived <= message.sent + late_factor * drawn.network.latency.high;
+      const bool on_time = is_request && message.arrived <= message.sent + late_factor * sampled.network.latency.high;
       if (!on_time) listener(abandoned_event(message, is_request));
     };
     // The world keeps the state of a capture alive.
     const reports::Capture capture(built,
                                    {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
   };
-  options.on_strike = [&](const FaultSpec& fault, const std::string& node) {
-    EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + drawn.duration) - world->now()));
+  options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
+    EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + sampled.duration) - world->now()));
   };
 
-  decoder = explainer_of(drawn).add_event_sources(options, drawn);
-  const RunResult result = run_scenario(drawn, seed, options);
+  decoder = explainer_of(sampled).add_event_sources(options, sampled);
+  const RunResult result = run_scenario(sampled, seed, options);
   for (RunEvent& event : events) event.at -= set_up_time;
 
   RunRecord record;
@@ -114,13 +114,13 @@ const Violation* RunRecord::violation_of(std::string_view rule) const {
   return found == violations.end() ? nullptr : &*found;
 }
 
-Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed) {
+Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
   SharedQueue queue;
   RunRecord record;
   const bool ran =
       queue.usable() &&
-      run_in_workers({0, 0}, 1, [&](std::uint64_t) { return encode(run_with_listeners(drawn, seed, queue)); },
-                     {.on_answer = [&](std::uint64_t, const std::string& answer) { decode(answer, record); },
+      run_in_workers({0, 0}, 1, [&](std::uint64_t) { return encode(run_with_listeners(sampled, seed, queue)); },
+                     {.on_result = [&](std::uint64_t, const std::string& summarize) { decode(summarize, record); },
                       .on_crash = [&](std::uint64_t, std::string how) { record.outcome = outcome_of_crash(std::move(how)); },
                       .on_tick = [] {},
                       .quiet = true,
@@ -131,8 +131,8 @@ Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed) {
     RunEvent event;
     decode(message->text, event);
     // A response is known to be lost only some time after it was sent.
-    const auto place = std::ranges::upper_bound(record.events, event.at, {}, &RunEvent::at);
-    record.events.insert(place, std::move(event));
+    const auto iterator = std::ranges::upper_bound(record.events, event.at, {}, &RunEvent::at);
+    record.events.insert(iterator, std::move(event));
     record.set_up_time = Duration(message->tag);
   }
   for (RunEvent& event : record.events) event.at -= record.set_up_time;

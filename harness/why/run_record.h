@@ -32,8 +32,8 @@ struct RunRecord {
 inline Subject fault_subject(std::string id) { return {"fault", std::move(id)}; }
 
 /// Runs the seed in a separate process.
-/// Requires: `drawn` is a sampled scenario.
+/// Requires: `sampled` is a sampled scenario.
 /// Errors: resource_exhausted (no process could be started).
-Result<RunRecord> record_run(const Scenario& drawn, std::uint64_t seed);
+Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed);
 
 }  // namespace faultline::harness

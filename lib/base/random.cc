@@ -75,9 +75,9 @@ Duration RandomStream::exponential(Duration mean) {
   // Slice 0 represents the whole tail beyond ln 256. The exponential distribution is memoryless, so
   // add ln 256 and sample again, at most twice.
   for (int tail = 0; tail < 3; ++tail) {
-    const std::uint64_t draw = below(256);
-    if (draw != 0 || tail == 2) {
-      units += exponential_table[draw];
+    const std::uint64_t sample = below(256);
+    if (sample != 0 || tail == 2) {
+      units += exponential_table[sample];
       break;
     }
     units += ln256;

@@ -94,7 +94,7 @@ class RandomStream {
     }
   }
 
-  std::uint64_t draws() const { return counter_; }
+  std::uint64_t samples() const { return counter_; }
 
  private:
   std::uint64_t key_ = 0;

@@ -123,14 +123,14 @@ Result<> DiskReserve::measure() {
     Need line{.claim = DiskClaim::notes, .bytes = 0, .releases_before = releases_};
     TRY(release(line));
   }
-  judge();
+  check();
   // Other nodes may write to the same volume. With this interval, even eight nodes together cannot
   // exceed the remaining space.
   measure_after_bytes_ = std::max((budget_->spare_bytes - budget_->full_below()) / 8, budget_->headroom_bytes / 16);
   return {};
 }
 
-void DiskReserve::judge() {
+void DiskReserve::check() {
   const std::int64_t resumes_at = budget_->full_below() + budget_->headroom_bytes / 4;
   const bool full = budget_->spare_bytes < (budget_->full ? resumes_at : budget_->full_below());
   if (std::exchange(budget_->full, full) == full) return;

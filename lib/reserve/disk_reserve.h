@@ -83,7 +83,7 @@ class DiskReserve {
   Time deadline() const { return after(env_.clock.now(), timeout_); }
   void set_free(std::int64_t bytes);
   Result<> measure();
-  void judge();
+  void check();
   Result<> refill();
   Result<> extend(std::int64_t bytes);
   Result<> drop_surplus();

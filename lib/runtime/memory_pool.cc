@@ -55,10 +55,10 @@ bool MemoryCharge::try_grow(std::size_t bytes, std::size_t to_come) {
 Result<> MemoryCharge::grow(std::size_t bytes, std::size_t to_come) {
   struct Waiting {
     MemoryAccount& account;
-    decltype(MemoryPool::waiting_)::iterator place;
+    decltype(MemoryPool::waiting_)::iterator iterator;
     ~Waiting() {
       account.waiter_ = nullptr;
-      account.pool_->waiting_.erase(place);
+      account.pool_->waiting_.erase(iterator);
       account.pool_->wake_next();
     }
   };

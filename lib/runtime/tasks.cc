@@ -57,9 +57,9 @@ Fiber& Tasks::place_fiber(std::string_view name, std::size_t callable_bytes, voi
   const FiberStack stack = stacks_.take();
   auto top = reinterpret_cast<std::uintptr_t>(stack.high);
   top = (top - sizeof(Fiber)) & ~(stack_alignment - 1);
-  void* fiber_place = reinterpret_cast<void*>(top);
+  void* fiber_location = reinterpret_cast<void*>(top);
   top = (top - callable_bytes) & ~(stack_alignment - 1);
-  auto* fiber = new (fiber_place) Fiber(*this, name, next_id_++, stack);
+  auto* fiber = new (fiber_location) Fiber(*this, name, next_id_++, stack);
   fiber->callable_ = reinterpret_cast<void*>(top);
   fiber->body_ = body;
   const std::size_t usable = top - reinterpret_cast<std::uintptr_t>(stack.low);

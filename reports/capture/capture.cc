@@ -15,7 +15,7 @@ namespace faultline::reports {
 struct Capture::State {
   struct InFlight {
     std::uint64_t end = 0;  // The end position of the message in its direction's byte stream.
-    std::optional<std::size_t> place{};  // The message's index in the diagram, if the message is kept.
+    std::optional<std::size_t> position{};  // The message's index in the diagram, if the message is kept.
     std::optional<Message> watched{};  // The message to pass to on_abandoned.
   };
   struct Direction {
@@ -84,18 +84,18 @@ struct Capture::State {
     InFlight sent{.end = direction.decoded};
     if (watched) sent.watched = message;
     if (options.keeps(message.sent)) {
-      sent.place = diagram.messages.size();
+      sent.position = diagram.messages.size();
       diagram.messages.push_back(std::move(message));
     }
-    if (sent.place || sent.watched) direction.in_flight.push_back(std::move(sent));
+    if (sent.position || sent.watched) direction.in_flight.push_back(std::move(sent));
   }
 
   void on_arrival(const sim::Flow& flow, std::uint64_t bytes) {
     Conversation& conversation = conversations[flow.connection];
     auto& in_flight = conversation.directions[flow.to_server ? 0 : 1].in_flight;
     for (; !in_flight.empty() && in_flight.front().end <= bytes; in_flight.pop_front()) {
-      auto& [end, place, watched] = in_flight.front();
-      if (place) diagram.messages[*place].arrived = in_diagram(world.now());
+      auto& [end, position, watched] = in_flight.front();
+      if (position) diagram.messages[*position].arrived = in_diagram(world.now());
       if (!watched || !flow.to_server) continue;
       Time& newest = newest_arrived.try_emplace({flow.from, flow.to, watched->content.kind}, watched->sent).first->second;
       newest = std::max(newest, watched->sent);

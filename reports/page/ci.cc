@@ -28,7 +28,7 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
   if (test.status == Status::passed) return open + "/>\n";
   if (test.status == Status::skipped)
     return fmt::format("{}>\n      <skipped message=\"{}\"/>\n    </testcase>\n", open, markup(test.message));
-  if (test.status == Status::harmed)
+  if (test.status == Status::affected)
     return fmt::format("{}>\n      <system-out>{}</system-out>\n    </testcase>\n", open, markup(test.message));
   return fmt::format("{0}>\n      <{1} type=\"{2}\" message=\"{3}\">{4}</{1}>\n    </testcase>\n", open,
                      test.status == Status::failure ? "failure" : "error", markup(test.type), markup(test.message),
@@ -39,7 +39,7 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
 
 TestCase test_case_of(const Summary& summary) {
   const bool untrusted = summary.verdict == "crashed" || summary.verdict == "internal error" || summary.verdict == "unknown";
-  const Status passes = summary.harm.any() ? Status::harmed : Status::passed;
+  const Status passes = summary.impact.any() ? Status::affected : Status::passed;
   const Status fails = untrusted ? Status::error : Status::failure;
   return {.name = summary.seed ? fmt::format("{}, seed {}", summary.name, *summary.seed) : summary.name,
           .status = summary.verdict == "valid" ? passes : fails,
@@ -65,7 +65,7 @@ std::string github_annotations(std::string_view suite, std::span<const TestCase>
   std::size_t errors = 0;
   std::size_t warnings = 0;
   for (const TestCase& test : cases) {
-    const bool warns = test.status == Status::harmed;
+    const bool warns = test.status == Status::affected;
     if (test.status == Status::passed || test.status == Status::skipped || ++(warns ? warnings : errors) > max_annotations)
       continue;
     lines += fmt::format("::{} {}title={}::{}\n", warns ? "warning" : "error",

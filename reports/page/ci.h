@@ -14,9 +14,9 @@
 namespace faultline::reports {
 
 struct TestCase {
-  /// With `error`, there is no trustworthy verdict. With `harmed`, the test passes, but `message`
+  /// With `error`, there is no trustworthy verdict. With `affected`, the test passes, but `message`
   /// says which records were lost.
-  enum class Status : std::uint8_t { passed, failure, error, harmed, skipped };
+  enum class Status : std::uint8_t { passed, failure, error, affected, skipped };
 
   std::string name{};
   std::string file{};  // The file that an annotation points to.

@@ -36,7 +36,7 @@ struct GroupOffset {
 };
 
 /// The consumer group that a finding is about, as its members saw it.
-struct GroupStory {
+struct GroupTimeline {
   std::string name{};  // The name is empty if the finding is not about a group.
   std::vector<Ownership> owners{};
   std::vector<GroupOffset> offsets{};
@@ -79,7 +79,7 @@ struct OffendingRead {
 
 /// The leaders' view of the partition that a transaction finding is about. `batches` and `leader`
 /// are in chronological order.
-struct TransactionStory {
+struct TransactionTimeline {
   std::string partition{};  // The name is empty if the finding is not about a transaction.
   std::int64_t offset = 0;  // The offset that the finding is about.
   std::vector<LogBatch> batches{};

@@ -122,7 +122,7 @@ Duration distance_to(std::span<const Time> instants, Time begin, Time end) {
   return next == instants.begin() ? ahead : std::min(ahead, begin - *std::prev(next));
 }
 
-std::vector<std::string> struck_lanes(const Diagram& diagram, const checkers::FaultInterval& fault) {
+std::vector<std::string> affected_lanes(const Diagram& diagram, const checkers::FaultInterval& fault) {
   const std::string_view target = fault.target;
   const std::size_t arrow = target.find("> ");
   if (arrow == std::string_view::npos) return lanes_among(diagram, target);
@@ -131,12 +131,12 @@ std::vector<std::string> struck_lanes(const Diagram& diagram, const checkers::Fa
   return left.size() <= right.size() ? left : right;
 }
 
-const Message* answer_to(const Diagram& diagram, const Operation& operation) {
-  const Message* answer = nullptr;
+const Message* response_to(const Diagram& diagram, const Operation& operation) {
+  const Message* response = nullptr;
   for (const Message& message : diagram.messages) {
-    if (message.to == operation.lane && message.arrived == operation.end) answer = &message;
+    if (message.to == operation.lane && message.arrived == operation.end) response = &message;
   }
-  return answer;
+  return response;
 }
 
 }  // namespace faultline::reports

@@ -100,7 +100,7 @@ struct Leadership {
 };
 
 /// The timeline of the log that a finding is about. Both lists are sorted by time.
-struct LogStory {
+struct LogTimeline {
   std::string name{};
   bool quorum = false;  // Whether this is a quorum's log. If so, the epochs are Raft terms, the watermark is the commit index, and there is no ISR.
   std::vector<ReplicaState> states{};
@@ -156,10 +156,10 @@ struct Diagram {
   std::vector<Operation> operations{};
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
-  LogStory log{};
+  LogTimeline log{};
   std::vector<Lifetime> lifetimes{};
-  GroupStory group{};
-  TransactionStory transactions{};
+  GroupTimeline group{};
+  TransactionTimeline transactions{};
   std::optional<ProgramOutput> program{};
   std::vector<checkers::CycleNode> cycle{};
   std::vector<Plot> plots{};
@@ -194,10 +194,10 @@ Duration distance_to(std::span<const Time> instants, Time begin, Time end);
 
 /// Returns the lanes on which a fault is drawn. For a network cut such as "a, b <> c", these are
 /// the lanes of the smaller side.
-std::vector<std::string> struck_lanes(const Diagram& diagram, const checkers::FaultInterval& fault);
+std::vector<std::string> affected_lanes(const Diagram& diagram, const checkers::FaultInterval& fault);
 
 /// Returns the message that carried the response to `operation`, or nullptr if the diagram has
 /// none.
-const Message* answer_to(const Diagram& diagram, const Operation& operation);
+const Message* response_to(const Diagram& diagram, const Operation& operation);
 
 }  // namespace faultline::reports

@@ -63,7 +63,7 @@ class DiagramWriter {
   DiagramWriter(const Diagram& diagram, std::span<const Cause> chain)
       : diagram_(diagram), instants_(decisive_instants(diagram, chain)), detailed_(instants_to_detail(diagram, instants_)) {
     for (const Operation& operation : diagram.operations) {
-      if (operation.offending) answers_.insert(answer_to(diagram, operation));
+      if (operation.offending) responses_.insert(response_to(diagram, operation));
     }
   }
 
@@ -86,7 +86,7 @@ class DiagramWriter {
     json["lifetimes"] = list(diagram_.lifetimes, list_budget);
     json["lanes"] = lanes(json["operations"]["items"]);
 
-    const LogStory& log = diagram_.log;
+    const LogTimeline& log = diagram_.log;
     json["log"] = {{"name", log.name},
                    {"quorum", log.quorum},
                    {"offsets", log.offsets},
@@ -148,7 +148,7 @@ class DiagramWriter {
     if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
     json["tone"] = content.routine ? "routine" : "plain";
     if (content.error) json["tone"] = "error";
-    if (answers_.contains(&it)) json["tone"] = "offending";
+    if (responses_.contains(&it)) json["tone"] = "offending";
     return json;
   }
   static Json of(const Operation& it) {
@@ -170,7 +170,7 @@ class DiagramWriter {
             {"target", shortened(it.target, max_text_bytes)},
             {"begin", in_seconds(it.begin)},
             {"end", in_seconds(std::min(it.end, diagram_.end))},
-            {"lanes", struck_lanes(diagram_, it)}};
+            {"lanes", affected_lanes(diagram_, it)}};
   }
   static Json of(const Lifetime& it) {
     return {{"group", it.group},
@@ -224,7 +224,7 @@ class DiagramWriter {
   }
   // Returns the batches around the finding's offset and around its marker, and the leader's offsets
   // at each instant.
-  Json of(const TransactionStory& it) const {
+  Json of(const TransactionTimeline& it) const {
     Json json{{"partition", it.partition}, {"offset", it.offset}};
     json["batches"] = json["leader"] = json["reads"] = Json::array();
 
@@ -281,7 +281,7 @@ class DiagramWriter {
   const Diagram& diagram_;
   const std::vector<Time> instants_;
   const std::vector<Time> detailed_;
-  std::set<const Message*> answers_;  // The responses to offending operations.
+  std::set<const Message*> responses_;  // The responses to offending operations.
 };
 
 }  // namespace

@@ -12,13 +12,13 @@ std::string group_of(const checkers::Finding& finding) {
   return group == finding.also_about.end() ? std::string() : group->name;
 }
 
-GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
+GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
                        std::string_view partition) {
   using checkers::OperationKind;
   if (group.empty()) return {};
 
-  GroupStory story{.name = std::string(group)};
-  // Maps each process to its indices in `story.owners`.
+  GroupTimeline timeline{.name = std::string(group)};
+  // Maps each process to its indices in `timeline.owners`.
   std::map<std::int32_t, std::vector<std::size_t>> held;
   for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
     const checkers::LogOperation& done = history.operations[index];
@@ -30,24 +30,24 @@ GroupStory group_story(const Diagram& diagram, const checkers::LogHistory& histo
     const bool assigns = ok && done.kind == OperationKind::rebalance;
     const bool fetches = ok && done.kind == OperationKind::offset_fetch;
     if (assigns || (ok && done.kind == OperationKind::subscribe)) {
-      for (const std::size_t place : std::exchange(held[done.process], {})) story.owners[place].end = drawn.end;
+      for (const std::size_t position : std::exchange(held[done.process], {})) timeline.owners[position].end = drawn.end;
     }
 
     for (const checkers::LogRecord& record : history.records_of(done)) {
       const std::string name(history.partition_name(record.partition));
       const bool offending = drawn.offending && (partition.empty() || partition == name);
       if (assigns) {
-        held[done.process].push_back(story.owners.size());
-        story.owners.push_back({name, drawn.lane, details.generation, drawn.end, diagram.end, offending});
+        held[done.process].push_back(timeline.owners.size());
+        timeline.owners.push_back({name, drawn.lane, details.generation, drawn.end, diagram.end, offending});
       } else if (fetches || done.kind == OperationKind::commit) {
-        story.offsets.push_back(
+        timeline.offsets.push_back(
             {name, drawn.lane, details.generation, drawn.end, record.offset, index, done.outcome, fetches, offending});
       }
     }
   }
 
-  std::ranges::sort(story.offsets, {}, [](const GroupOffset& it) { return std::tie(it.at, it.operation, it.partition); });
-  return story;
+  std::ranges::sort(timeline.offsets, {}, [](const GroupOffset& it) { return std::tie(it.at, it.operation, it.partition); });
+  return timeline;
 }
 
 }  // namespace faultline::reports

@@ -40,8 +40,8 @@ std::string outcomes_html(const Overview& overview) {
   std::string rows;
   for (const OutcomeCount& outcome : overview.statistics.outcomes) {
     const bool is_valid = outcome.verdict == "valid";
-    const bool is_harmed = outcome.verdict.starts_with("valid");
-    const char* problem_tone = is_harmed ? "harmed" : "bad";
+    const bool is_affected = outcome.verdict.starts_with("valid");
+    const char* problem_tone = is_affected ? "harmed" : "bad";
     rows += bar_html(outcome.verdict, outcome.runs, overview.statistics.runs(), is_valid ? "good" : problem_tone);
     if (is_valid || outcome.seeds.empty()) continue;
     rows += fmt::format("<p class=\"aside seeds\">seed{} {}{}</p>\n", outcome.runs == 1 ? "" : "s",
@@ -79,15 +79,15 @@ std::string histogram_html(const Distribution& distribution) {
 }
 
 std::string distributions_html(const Statistics& statistics) {
-  std::string figures;
+  std::string metrics;
   std::vector<std::string> absent;
   for (const Distribution& distribution : statistics.distributions) {
-    if (distribution.worst > 0) figures += histogram_html(distribution) + "\n";
+    if (distribution.worst > 0) metrics += histogram_html(distribution) + "\n";
     if (distribution.worst == 0) absent.push_back(distribution.label);
   }
   const std::string note = absent.empty() ? "" : fmt::format("Zero in every run: {}.", fmt::join(absent, ", "));
-  if (figures.empty() && note.empty()) return {};
-  return fmt::format(R"(<div class="histograms">{}</div><p class="aside">{}</p>)", figures, markup(note));
+  if (metrics.empty() && note.empty()) return {};
+  return fmt::format(R"(<div class="histograms">{}</div><p class="aside">{}</p>)", metrics, markup(note));
 }
 
 std::string_view promise_of(const std::string& rule) {

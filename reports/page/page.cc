@@ -76,7 +76,7 @@ std::string url_path(std::string_view path) {
 
 std::string_view tone_of(const Summary& summary) {
   if (summary.verdict != "valid") return "bad";
-  return summary.harm.any() ? "harmed" : "good";
+  return summary.impact.any() ? "harmed" : "good";
 }
 
 std::string verdict_html(const Overview& overview) {
@@ -95,7 +95,7 @@ std::string entry_html(const IndexEntry& entry, std::string_view more) {
   return fmt::format(
       R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
       R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p>{}<pre class="command">{}</pre></article>)",
-      tone_of(summary), markup(verdict_text(summary.verdict, summary.harm)), element("code", summary.anomaly),
+      tone_of(summary), markup(verdict_text(summary.verdict, summary.impact)), element("code", summary.anomaly),
       element("span", summary.name), summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "",
       url_path(entry.folder), markup(summary.headline), chain, markup(origin), more, markup(summary.command));
 }
@@ -141,7 +141,7 @@ std::string page_html(const Summary& summary, const Diagram& diagram) {
   const auto shown = [](std::string_view text) { return markup(shortened(text, max_shown_bytes)); };
   return fill_slots(assets::report_html,
                     {{"name", shown(summary.name)},
-                     {"verdict", shown(verdict_text(summary.verdict, summary.harm))},
+                     {"verdict", shown(verdict_text(summary.verdict, summary.impact))},
                      {"tone", std::string(tone_of(summary))},
                      {"anomaly", shown(summary.anomaly)},
                      {"seed", summary.seed ? std::to_string(*summary.seed) : ""},

@@ -54,9 +54,9 @@ std::vector<PictureRow> picture_rows(const Diagram& diagram, std::span<const Cau
   for (const Operation& operation : diagram.operations) {
     const auto tells_it = [&](const Cause& cause) { return Time(cause.at) == operation.end && cause.node == operation.lane; };
     if (!operation.offending || std::ranges::any_of(chain, tells_it)) continue;
-    const Message* answer = answer_to(diagram, operation);
+    const Message* response = response_to(diagram, operation);
     rows.push_back({operation.end, operation.lane, operation.gist.empty() ? operation.text : operation.gist, 0, colours[2],
-                    answer == nullptr ? "" : answer->from});
+                    response == nullptr ? "" : response->from});
   }
   for (std::size_t i = 0; i < chain.size(); ++i)
     rows.push_back({Time(chain[i].at), chain[i].node, chain[i].text, i + 1, colours[static_cast<std::size_t>(chain[i].kind)]});
@@ -123,7 +123,7 @@ class Picture {
           static_cast<std::size_t>(std::ranges::lower_bound(rows_, fault.begin, {}, &PictureRow::at) - rows_.begin());
       const auto end = static_cast<std::size_t>(std::ranges::upper_bound(rows_, fault.end, {}, &PictureRow::at) - rows_.begin());
       if (end <= first) continue;
-      for (const std::string& lane : struck_lanes(diagram_, fault)) {
+      for (const std::string& lane : affected_lanes(diagram_, fault)) {
         if (std::ranges::find(columns_, lane) == columns_.end() || !taken.emplace(lane, first).second) continue;
         svg += fmt::format(R"(<rect x="{}" y="{}" width="76" height="{}" rx="5" fill="#e8962e" fill-opacity=".24"/>)"
                            R"(<text x="{}" y="{}" text-anchor="middle" font-size="10">{}</text>)",

@@ -115,14 +115,14 @@ Plot traffic(const Diagram& diagram, const Steps& steps) {
 }
 
 // Plots the largest distance in each step, so that a short transaction is not missed.
-Plot unstable_records(const TransactionStory& story, const Steps& steps) {
-  Plot plot = steps.filled({"Last stable offset of " + story.partition,
+Plot unstable_records(const TransactionTimeline& timeline, const Steps& steps) {
+  Plot plot = steps.filled({"Last stable offset of " + timeline.partition,
                             "offsets behind the high watermark, which read_committed consumers have to wait for",
                             {"held back"}},
                            0);
-  for (std::size_t i = 0; i < story.leader.size(); ++i) {
-    const LeaderOffsets& offsets = story.leader[i];
-    const std::size_t last = steps.of(i + 1 < story.leader.size() ? story.leader[i + 1].at : Time::max());
+  for (std::size_t i = 0; i < timeline.leader.size(); ++i) {
+    const LeaderOffsets& offsets = timeline.leader[i];
+    const std::size_t last = steps.of(i + 1 < timeline.leader.size() ? timeline.leader[i + 1].at : Time::max());
     for (std::size_t step = steps.of(offsets.at); step <= last; ++step) {
       double& value = plot.rows[step].values[0];
       value = std::max(value, static_cast<double>(offsets.watermark - offsets.last_stable));

@@ -12,7 +12,7 @@ namespace faultline::reports {
 /// Plots throughput, write latency and unavailability. Unavailability is the time for which a
 /// partition that receives writes has acknowledged nothing. A diagram without operations gets a
 /// plot of its messages, if all were recorded. A diagram without a clock gets no plots. A
-/// TransactionStory adds a plot of its last stable offset. In a long run, the steps are shorter
+/// TransactionTimeline adds a plot of its last stable offset. In a long run, the steps are shorter
 /// around the `detailed` instants, which must be ascending.
 std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> detailed = {});
 

@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t losses_shown = 3;
 
 // The loss of an offset that the finding names takes priority over all other losses.
-std::vector<Time> nearest_losses(const LogStory& log, std::span<const Time> instants) {
+std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> instants) {
   std::vector<Time> losses;
   std::vector<Time> named;
   std::map<std::string, std::int64_t> ends;
@@ -36,7 +36,7 @@ void advance_to(Snapshot::Replica& replica, const ReplicaState& state) {
 
 }  // namespace
 
-std::vector<Snapshot> snapshots_of(const LogStory& log, std::span<const Time> instants) {
+std::vector<Snapshot> snapshots_of(const LogTimeline& log, std::span<const Time> instants) {
   if (log.states.empty()) return {};
   std::set<Time> times(instants.begin(), instants.end());
   for (const Time at : nearest_losses(log, instants)) times.insert(at);

@@ -23,6 +23,6 @@ struct Snapshot {
 
 /// Returns a snapshot at each of the ascending `instants`, at the losses nearest to them, and after
 /// the last change.
-std::vector<Snapshot> snapshots_of(const LogStory& log, std::span<const Time> instants);
+std::vector<Snapshot> snapshots_of(const LogTimeline& log, std::span<const Time> instants);
 
 }  // namespace faultline::reports

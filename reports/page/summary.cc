@@ -23,19 +23,19 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
   summary.headline = !told.empty() && told.size() <= max_headline_bytes ? told : "A promise is broken: “" + summary.promise + "”";
 }
 
-void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found) {
-  summary.harm = harm;
-  summary.harm_as_found = as_found;
-  const checkers::Harm& whole = as_found && as_found->any() ? *as_found : harm;
+void set_impact(Summary& summary, const checkers::Impact& impact, const std::optional<checkers::Impact>& as_found) {
+  summary.impact = impact;
+  summary.impact_as_found = as_found;
+  const checkers::Impact& whole = as_found && as_found->any() ? *as_found : impact;
   if (!whole.any()) return;
   if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
-  summary.headline = harm_text(whole);
+  summary.headline = impact_text(whole);
   summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
-  if (whole != harm) {
+  if (whole != impact) {
     summary.caveat =
         fmt::format("That is the run as it was found. This report shows a smaller run of the same failure, in which {}.",
-                    harm.any() ? harm_text(harm) : "no record is gone yet");
-  } else if (summary.verdict == "valid" && harm.acks_all.gone == 0) {
+                    impact.any() ? impact_text(impact) : "no record is gone yet");
+  } else if (summary.verdict == "valid" && impact.acks_all.gone == 0) {
     summary.caveat = "No promise of the broker is broken: only acks=all promises that a record stays.";
   }
 }
@@ -75,7 +75,7 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
   row("version", summary.build);
   if (summary.seed) row("seed", std::to_string(*summary.seed));
   row("hash", summary.hash);
-  row("verdict", verdict_text(summary.verdict, summary.harm) + (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
+  row("verdict", verdict_text(summary.verdict, summary.impact) + (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
   row("repeat", summary.command);
   return text + "\n";
 }

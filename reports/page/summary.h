@@ -34,9 +34,9 @@ struct Summary {
   Explanation explanation{};
   std::string details{};  // All findings in prose.
   std::string findings = "[]";  // A JSON array of findings, as reports/finding.h formats them.
-  checkers::Harm harm{};
+  checkers::Impact impact{};
   /// the impact in the original run, before shrinking
-  std::optional<checkers::Harm> harm_as_found{};
+  std::optional<checkers::Impact> impact_as_found{};
   std::string caveat{};  // A note that the reader needs to interpret the numbers in the headline.
   // These fields describe the run.
   std::string build{assets::build};
@@ -58,7 +58,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding, const check
 
 /// Puts the impact, if any, into the headline. Call it last, because a loss takes priority over
 /// every broken rule.
-void set_harm(Summary& summary, const checkers::Harm& harm, const std::optional<checkers::Harm>& as_found = {});
+void set_impact(Summary& summary, const checkers::Impact& impact, const std::optional<checkers::Impact>& as_found = {});
 
 /// Parses lines in which two or more spaces separate a name from its value, as in vacuity_text().
 Facts facts_in(std::string_view text);

@@ -25,7 +25,7 @@ void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)
 void list_fields(const JsonFields& field, PartExperiment& it) {
   field("part", it.part)("need", it.need)("without", it.without)("others", it.others)("fault_id", it.fault_id);
 }
-void list_fields(const JsonFields& field, Outlook& it) { field("at_ns", it.at)("as_planned", it.as_planned)("calm", it.calm); }
+void list_fields(const JsonFields& field, Outlook& it) { field("at_ns", it.at)("as_planned", it.as_planned)("calm", it.fault_free); }
 void list_fields(const JsonFields& field, Decision& it) { field("from_ns", it.from)("until_ns", it.until); }
 void list_fields(const JsonFields& field, Explanation& it) {
   field("rule", it.rule)("chain", it.chain)("parts", it.parts)("curve", it.curve)("decided", it.decided);
@@ -33,7 +33,7 @@ void list_fields(const JsonFields& field, Explanation& it) {
 }
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)("sentence", it.sentence);
-  field("harm", it.harm)("harm_as_found", it.harm_as_found)("caveat", it.caveat);
+  field("harm", it.impact)("harm_as_found", it.impact_as_found)("caveat", it.caveat);
   field("promise", it.promise)("source", it.source)("command", it.command)("build", it.build)("seed", it.seed);
   field("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)("needs", it.needs);
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);

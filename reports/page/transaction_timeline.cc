@@ -15,16 +15,16 @@ bool is_rule_of_transactions(std::string_view rule) {
   return std::ranges::count(std::array{hanging_transaction, transaction_overdue, read_beyond_lso, torn_transaction}, rule) > 0;
 }
 
-void add_senders(TransactionStory& story, const checkers::LogHistory& history) {
+void add_senders(TransactionTimeline& timeline, const checkers::LogHistory& history) {
   std::multimap<std::int64_t, LogBatch*> by_first_offset;
-  for (LogBatch& batch : story.batches) {
+  for (LogBatch& batch : timeline.batches) {
     if (batch.kind == LogBatch::Kind::transactional) by_first_offset.emplace(batch.first, &batch);
   }
 
   for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
     const checkers::LogOperation& done = history.operations[index];
     for (const checkers::LogRecord& record : history.sent_by(done)) {
-      if (history.partition_name(record.partition) != story.partition) continue;
+      if (history.partition_name(record.partition) != timeline.partition) continue;
       for (auto [it, end] = by_first_offset.equal_range(record.offset); it != end; ++it) {
         LogBatch& batch = *it->second;
         // After a truncation, several batches have had this offset.
@@ -37,21 +37,21 @@ void add_senders(TransactionStory& story, const checkers::LogHistory& history) {
   }
 }
 
-void add_reads(TransactionStory& story, const checkers::LogHistory& history, const checkers::Finding& finding) {
+void add_reads(TransactionTimeline& timeline, const checkers::LogHistory& history, const checkers::Finding& finding) {
   for (const std::uint32_t index : finding.witness) {
     const checkers::LogOperation& done = history.operations[index];
     std::vector<std::int64_t> offsets;
     for (const checkers::LogRecord& record : history.polled_by(done)) {
-      if (history.partition_name(record.partition) == story.partition) offsets.push_back(record.offset);
+      if (history.partition_name(record.partition) == timeline.partition) offsets.push_back(record.offset);
     }
     std::ranges::sort(offsets);
-    if (!offsets.empty()) story.reads.push_back({end_of(done), history.names.process(done.process), std::move(offsets)});
+    if (!offsets.empty()) timeline.reads.push_back({end_of(done), history.names.process(done.process), std::move(offsets)});
   }
 }
 
 }  // namespace
 
-TransactionStory transaction_story(TransactionStory observed, const checkers::LogHistory& history,
+TransactionTimeline transaction_timeline(TransactionTimeline observed, const checkers::LogHistory& history,
                                    const checkers::Finding& finding, Time at) {
   const LeaderOffsets* leader = leader_at(observed, at);
   if (leader == nullptr || finding.anomaly.empty()) return {};
@@ -69,11 +69,11 @@ TransactionStory transaction_story(TransactionStory observed, const checkers::Lo
   return observed;
 }
 
-std::optional<std::size_t> marker_of(const TransactionStory& story, std::size_t place) {
-  const LogBatch& batch = story.batches.at(place);
+std::optional<std::size_t> marker_of(const TransactionTimeline& timeline, std::size_t index) {
+  const LogBatch& batch = timeline.batches.at(index);
   if (batch.kind != LogBatch::Kind::transactional) return std::nullopt;
-  for (std::size_t later = place + 1; later < story.batches.size(); ++later) {
-    const LogBatch& marker = story.batches[later];
+  for (std::size_t later = index + 1; later < timeline.batches.size(); ++later) {
+    const LogBatch& marker = timeline.batches[later];
     if (batch.removed && marker.appended >= *batch.removed) break;
     const bool is_marker = marker.kind == LogBatch::Kind::commit_marker || marker.kind == LogBatch::Kind::abort_marker;
     if (is_marker && marker.producer == batch.producer && marker.removed == batch.removed) return later;
@@ -81,9 +81,9 @@ std::optional<std::size_t> marker_of(const TransactionStory& story, std::size_t 
   return std::nullopt;
 }
 
-const LeaderOffsets* leader_at(const TransactionStory& story, Time at) {
-  const auto next = std::ranges::upper_bound(story.leader, at, {}, &LeaderOffsets::at);
-  return next == story.leader.begin() ? nullptr : &*std::prev(next);
+const LeaderOffsets* leader_at(const TransactionTimeline& timeline, Time at) {
+  const auto next = std::ranges::upper_bound(timeline.leader, at, {}, &LeaderOffsets::at);
+  return next == timeline.leader.begin() ? nullptr : &*std::prev(next);
 }
 
 }  // namespace faultline::reports

@@ -15,14 +15,14 @@ namespace faultline::reports {
 /// of the finding. If the finding names no record, its offset is the last stable offset at that
 /// time.
 /// Returns: an empty timeline if the finding is not about a transaction in that partition.
-TransactionStory transaction_story(TransactionStory observed, const checkers::LogHistory& history,
+TransactionTimeline transaction_timeline(TransactionTimeline observed, const checkers::LogHistory& history,
                                    const checkers::Finding& finding, Time at);
 
-/// Returns the index of the marker that ended the transaction of the batch at index `place`, or
+/// Returns the index of the marker that ended the transaction of the batch at index `index`, or
 /// nothing if there is no such marker.
-std::optional<std::size_t> marker_of(const TransactionStory& story, std::size_t place);
+std::optional<std::size_t> marker_of(const TransactionTimeline& timeline, std::size_t index);
 
 /// Returns the leader's offsets at `at`, or nullptr before the first leader.
-const LeaderOffsets* leader_at(const TransactionStory& story, Time at);
+const LeaderOffsets* leader_at(const TransactionTimeline& timeline, Time at);
 
 }  // namespace faultline::reports

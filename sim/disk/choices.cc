@@ -25,9 +25,9 @@ std::uint64_t RandomChoices::choose(Kind kind, std::uint64_t count) {
   }
   if (kind == Kind::tear) return random_.below(4) == 0 ? 1 : 0;
   if (kind == Kind::length) {  // Most bugs appear at the two extremes.
-    const std::uint64_t draw = random_.below(4);
-    if (draw == 0) return 0;
-    if (draw == 1) return count - 1;
+    const std::uint64_t sample = random_.below(4);
+    if (sample == 0) return 0;
+    if (sample == 1) return count - 1;
   }
   return random_.below(count);
 }

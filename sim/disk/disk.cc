@@ -48,7 +48,7 @@ SimDisk::SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options, c
     : kernel_(kernel),
       host_(host),
       may_damage_(may_damage),
-      longest_calm_(std::max({options.read_time.max, options.write_time.max, options.sync_time.max, options.metadata_time.max})),
+      longest_fault_free_(std::max({options.read_time.max, options.write_time.max, options.sync_time.max, options.metadata_time.max})),
       options_(options),
       random_(kernel.random.child("disk").child(host.node_name)),
       names_(std::make_unique<Names>(*used_)) {}
@@ -71,9 +71,9 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
   operation.waiter = Fiber::current();
   operations_[slot] = std::move(operation);
 
-  Duration takes = time.draw(random_.time) * slowness_;
+  Duration takes = time.sample(random_.time) * slowness_;
   if (fails(options_.stall, random_.stall)) {
-    const Duration late = options_.stall_time.draw(random_.stall);
+    const Duration late = options_.stall_time.sample(random_.stall);
     takes += late;
     kernel_.fault(FaultKind::disk_stall, host_.id, no_node, kernel_.now + late);
   }
@@ -91,7 +91,7 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
 }
 
 Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
-  const bool waited_long_enough = deadline - kernel_.now >= longest_calm_;
+  const bool waited_long_enough = deadline - kernel_.now >= longest_fault_free_;
   const Wake wake = park(deadline);
   Operation& operation = operations_[slot];
   if (wake == Wake::ready) {
@@ -226,9 +226,9 @@ void SimDisk::process_ended() {
 /// at all.
 void SimDisk::interrupt(Operation& operation) {
   if (operation.done) return;
-  const std::uint64_t draw = random_.kill.below(3);
-  if (draw == 0) operation.dead = true;
-  if (draw == 1 && operation.kind == Kind::write) {
+  const std::uint64_t sample = random_.kill.below(3);
+  if (sample == 0) operation.dead = true;
+  if (sample == 1 && operation.kind == Kind::write) {
     operation.count = random_.kill.below(operation.count + 1);
     if (operation.count == 0) operation.dead = true;
   }

@@ -159,7 +159,7 @@ class SimDisk final : public Disk {
   Kernel& kernel_;
   const Host& host_;
   const DamageFilter& may_damage_;
-  const Duration longest_calm_;  // The longest time that an operation takes without a fault.
+  const Duration longest_fault_free_;  // The longest time that an operation takes without a fault.
   // Volatile.
   DiskOptions options_;
   Random random_;

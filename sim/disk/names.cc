@@ -27,26 +27,26 @@ Result<std::shared_ptr<Inode>> Names::find(std::string_view path) const {
   return at;
 }
 
-Result<Names::Place> Names::place_of(std::string_view path) const {
+Result<Names::Location> Names::location_of(std::string_view path) const {
   std::shared_ptr<Inode> directory = TRY(find(parent_path(path)));
   if (!directory->is_directory) return Error(Errc::not_a_directory, std::string(parent_path(path)));
   const std::size_t slash = path.rfind('/');
-  return Place{std::move(directory), std::string(slash == std::string_view::npos ? path : path.substr(slash + 1))};
+  return Location{std::move(directory), std::string(slash == std::string_view::npos ? path : path.substr(slash + 1))};
 }
 
 Result<std::shared_ptr<Inode>> Names::create(std::string_view path, bool directory) {
-  const Place place = TRY(place_of(path));
-  if (place.directory->entries.contains(place.name)) return Error(Errc::already_exists, std::string(path));
+  const Location position = TRY(location_of(path));
+  if (position.directory->entries.contains(position.name)) return Error(Errc::already_exists, std::string(path));
   auto inode = std::make_shared<Inode>(next_inode_++, directory, std::string(path), used_);
-  change({Edit{place.directory, place.name, inode}});
+  change({Edit{position.directory, position.name, inode}});
   return inode;
 }
 
 Result<> Names::rename(std::string_view from, std::string_view to) {
   if (to.starts_with(std::string(from) + "/"))
     return Error(Errc::invalid_argument, std::string(to) + " lies in " + std::string(from));
-  const Place source = TRY(place_of(from));
-  const Place target = TRY(place_of(to));
+  const Location source = TRY(location_of(from));
+  const Location target = TRY(location_of(to));
   const auto entry = source.directory->entries.find(source.name);
   if (entry == source.directory->entries.end()) return Error(Errc::not_found, std::string(from));
   const std::shared_ptr<Inode> inode = entry->second;
@@ -65,7 +65,7 @@ Result<> Names::rename(std::string_view from, std::string_view to) {
 Result<> Names::link(std::string_view from, std::string_view to) {
   const std::shared_ptr<Inode> inode = TRY(find(from));
   if (inode->is_directory) return Error(Errc::invalid_argument, std::string(from) + " is a directory");
-  const Place target = TRY(place_of(to));
+  const Location target = TRY(location_of(to));
   if (target.directory->entries.contains(target.name)) return Error(Errc::already_exists, std::string(to));
 
   change({Edit{target.directory, target.name, inode}});
@@ -73,13 +73,13 @@ Result<> Names::link(std::string_view from, std::string_view to) {
 }
 
 Result<> Names::remove(std::string_view path, bool directory) {
-  const Place place = TRY(place_of(path));
-  const auto entry = place.directory->entries.find(place.name);
-  if (entry == place.directory->entries.end()) return Error(Errc::not_found, std::string(path));
+  const Location position = TRY(location_of(path));
+  const auto entry = position.directory->entries.find(position.name);
+  if (entry == position.directory->entries.end()) return Error(Errc::not_found, std::string(path));
   if (directory && !entry->second->is_directory) return Error(Errc::not_a_directory, std::string(path));
   if (!directory && entry->second->is_directory) return Error(Errc::invalid_argument, std::string(path) + " is a directory");
   if (!entry->second->entries.empty()) return Error(Errc::directory_not_empty, std::string(path));
-  change({Edit{place.directory, place.name, nullptr}});
+  change({Edit{position.directory, position.name, nullptr}});
   return {};
 }
 

@@ -85,11 +85,11 @@ class Names {
     bool touches_names_of(const Change& other) const;
   };
 
-  struct Place {
+  struct Location {
     std::shared_ptr<Inode> directory;
     std::string name;
   };
-  Result<Place> place_of(std::string_view path) const;
+  Result<Location> location_of(std::string_view path) const;
   void change(std::vector<Edit> edits);
   static void make_durable(const Change& change);
   static std::shared_ptr<Inode> removed_by(const Change& change);

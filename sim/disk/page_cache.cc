@@ -299,8 +299,8 @@ void PageCache::decide_length(Choices& choices, Loss& loss) {
   std::uint64_t chosen = least;
   if (most > least) {
     const bool growing = size_ >= durable_size_;
-    const std::uint64_t answer = choices.choose(Choices::Kind::length, most - least + 1);
-    chosen = growing ? least + answer : most - answer;
+    const std::uint64_t response = choices.choose(Choices::Kind::length, most - least + 1);
+    chosen = growing ? least + response : most - response;
   }
   loss.length = chosen != size_;
   used_ += chosen - size_;

@@ -54,7 +54,7 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
   }
 
   kernel_.record(client.id, TraceKind::connect, connection.serial, server.value());
-  connect_event(connection, EventKind::connect_arrives, kernel_.now + there.options.latency.draw(there.setup));
+  connect_event(connection, EventKind::connect_arrives, kernel_.now + there.options.latency.sample(there.setup));
   return connection;
 }
 
@@ -65,7 +65,7 @@ void Internet::connect_event(Connection& connection, EventKind kind, Time at) {
 
 void Internet::retry_connect(Connection& connection, EventKind kind) {
   if (connection.attempts == retries) {
-    answer(connection, Errc::timed_out, true);
+    respond(connection, Errc::timed_out, true);
     return;
   }
   connect_event(connection, kind, kernel_.now + first_retry * (1 << connection.attempts));
@@ -73,7 +73,7 @@ void Internet::retry_connect(Connection& connection, EventKind kind) {
 }
 
 /// Ends the connection attempt at the client.
-void Internet::answer(Connection& connection, Errc failure, bool injected) {
+void Internet::respond(Connection& connection, Errc failure, bool injected) {
   connection.failure = failure;
   connection.failure_injected = injected;
   if (failure != Errc::none) {
@@ -106,7 +106,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
   }
 
   Link& back = *connection.pipe[1].link;
-  const Time answered = kernel_.now + back.options.latency.draw(back.setup);
+  const Time responded = kernel_.now + back.options.latency.sample(back.setup);
   if (connection.failure != Errc::none || listener == nullptr) {
     connection.phase = Connection::Phase::refused;
     if (connection.failure == Errc::none) {
@@ -117,15 +117,15 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
     connection.phase = Connection::Phase::accepted;
     to.attached = true;
     to.machine_lost = false;  // A request that was in flight during a power loss reaches the machine when the power is back.
-    connection.pipe[1].last_arrival = answered;
+    connection.pipe[1].last_arrival = responded;
     listener->pending_.emplace_back(connection.slot, connection.generation);
     listener->acceptors_.wake_one();
   }
 
-  connect_event(connection, EventKind::connect_answers, answered);
+  connect_event(connection, EventKind::connect_responds, responded);
 }
 
-void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) {
+void Internet::on_connect_responds(std::uint32_t slot, std::uint32_t generation) {
   Connection& connection = connections_[slot];
   if (!connection.in_use || connection.generation != generation) return;
   --connection.connect_events;
@@ -141,15 +141,15 @@ void Internet::on_connect_answers(std::uint32_t slot, std::uint32_t generation) 
   }
 
   if (connection.pipe[1].link->blocked()) {
-    retry_connect(connection, EventKind::connect_answers);
+    retry_connect(connection, EventKind::connect_responds);
     return;
   }
 
   if (connection.phase == Connection::Phase::refused) {
-    answer(connection, connection.failure, connection.failure_injected);
+    respond(connection, connection.failure, connection.failure_injected);
     return;
   }
-  answer(connection, Errc::none, false);
+  respond(connection, Errc::none, false);
   // The server may have closed the connection meanwhile, or crashed and restarted: its segments arrive later.
 }
 

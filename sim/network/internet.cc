@@ -116,12 +116,12 @@ void Internet::power_back(NodeId id) {
 }
 
 Link& Internet::link(NodeId from, NodeId to) {
-  std::unique_ptr<Link>& place = links_[{from, to}];
-  if (place == nullptr) {
+  std::unique_ptr<Link>& position = links_[{from, to}];
+  if (position == nullptr) {
     const LinkOptions& options = from == to ? kernel_.options.loopback : kernel_.options.link;
-    place = std::make_unique<Link>(from, to, options, random_.child(host(from).node_name + ">" + host(to).node_name));
+    position = std::make_unique<Link>(from, to, options, random_.child(host(from).node_name + ">" + host(to).node_name));
   }
-  return *place;
+  return *position;
 }
 
 void Internet::block(NodeId from, NodeId to) { ++link(from, to).blocks; }

@@ -91,7 +91,7 @@ class Internet {
   void on_deliver(std::uint32_t target, std::uint32_t generation);
   void on_datagram_arrives(NodeId id);
   void on_connect_arrives(std::uint32_t slot, std::uint32_t generation);
-  void on_connect_answers(std::uint32_t slot, std::uint32_t generation);
+  void on_connect_responds(std::uint32_t slot, std::uint32_t generation);
 
   Kernel& kernel() { return kernel_; }
   std::size_t connection_count() const { return connections_.size() - free_slots_.size(); }
@@ -112,11 +112,11 @@ class Internet {
   void break_half(Connection& connection, std::size_t side, bool injected);
   void wake_half(Connection& connection, std::size_t side);
   void acknowledge(Connection& connection, std::size_t side);
-  void draw_write_faults(Connection& connection, std::size_t side, Segment& segment);
+  void sample_write_faults(Connection& connection, std::size_t side, Segment& segment);
   void forget(Connection& connection);
   void connect_event(Connection& connection, EventKind kind, Time at);
   void retry_connect(Connection& connection, EventKind kind);
-  void answer(Connection& connection, Errc failure, bool injected);
+  void respond(Connection& connection, Errc failure, bool injected);
   void release_if_done(Connection& connection);
   static void clear_pipe(Pipe& pipe, bool keep_arrived = false);
   void retransmit(Connection& connection, std::size_t side);

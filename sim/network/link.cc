@@ -24,7 +24,7 @@ Time Link::arrival(Pipe& pipe, Time now, std::uint64_t bytes) {
     departs = std::max(now, free_at) + Duration(busy);
     free_at = departs;
   }
-  pipe.last_arrival = std::max(pipe.last_arrival, departs + options.latency.draw(pipe.random.latency));
+  pipe.last_arrival = std::max(pipe.last_arrival, departs + options.latency.sample(pipe.random.latency));
   return pipe.last_arrival;
 }
 

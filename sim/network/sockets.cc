@@ -165,7 +165,7 @@ Result<> SimNetwork::send_datagram(const Datagram& datagram) {
   if (link.blocked() || !inbox || inbox->datagrams.size() >= waiting_datagrams_max) return {};
   if (link.options.stall.numerator != 0 && link.setup.chance(link.options.stall)) return {};
 
-  const Time arrival = internet_.kernel().now + link.options.latency.draw(link.setup);
+  const Time arrival = internet_.kernel().now + link.options.latency.sample(link.setup);
   inbox->datagrams.emplace(arrival, Datagram{{host_.names.front(), datagram.local_port}, datagram.peer.port, datagram.bytes});
   internet_.kernel().at(arrival, EventKind::datagram_arrives, receiver.value());
   return {};

@@ -44,16 +44,16 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
 
   pipe.written += count;
   Segment segment{.end = pipe.written};
-  draw_write_faults(connection, side, segment);
+  sample_write_faults(connection, side, segment);
   send_segment(connection, side, segment, count);
   return count;
 }
 
-void Internet::draw_write_faults(Connection& connection, std::size_t side, Segment& segment) {
+void Internet::sample_write_faults(Connection& connection, std::size_t side, Segment& segment) {
   Pipe& pipe = connection.pipe[side];
   const LinkOptions& options = pipe.link->options;
   if (options.stall.numerator != 0 && pipe.random.stall.chance(options.stall)) {
-    const Duration late = options.stall_time.draw(pipe.random.stall);
+    const Duration late = options.stall_time.sample(pipe.random.stall);
     pipe.last_arrival = std::max(pipe.last_arrival, kernel_.now + late);
     kernel_.fault(FaultKind::stall, pipe.link->from, pipe.link->to, pipe.last_arrival);
   }

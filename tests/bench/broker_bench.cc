@@ -116,14 +116,14 @@ Result<> measure_transfers(const std::function<void(std::string_view)>& progress
   }
   for (std::size_t i = 0; i < transfers.size(); ++i) {
     const Transfer& transfer = transfers[i];
-    result.figures.push_back({"produce, " + transfer.name, median(samples[i].produce), "CPU s/GB", 0, transfer.produce_goal,
+    result.metrics.push_back({"produce, " + transfer.name, median(samples[i].produce), "CPU s/GB", 0, transfer.produce_goal,
                               median(samples[i].raw_produce), transfer.raws});
     if (samples[i].consume.empty()) continue;
-    result.figures.push_back({"consume, " + transfer.name, median(samples[i].consume), "CPU s/GB", 0, transfer.consume_goal,
+    result.metrics.push_back({"consume, " + transfer.name, median(samples[i].consume), "CPU s/GB", 0, transfer.consume_goal,
                               median(samples[i].raw_consume), transfer.raws});
   }
-  result.figures.push_back({"memory when idle", median(at_rest.idle_megabytes), "MB", 0, 15});
-  result.figures.push_back({"from exec to ready", median(at_rest.start_ms), "ms", 0, 100});
+  result.metrics.push_back({"memory when idle", median(at_rest.idle_megabytes), "MB", 0, 15});
+  result.metrics.push_back({"from exec to ready", median(at_rest.start_ms), "ms", 0, 100});
   return {};
 }
 
@@ -160,7 +160,7 @@ Result<> measure_wait(const Wait& wait, BenchResult& result) {
   const Samples samples = TRY(client.produce_timed("latency", batch, wait.messages));
   const Samples raw_samples = TRY(raw_latencies(raw, batch, wait));
   const auto add = [&](const char* which, double share, double goal) {
-    result.figures.push_back({"produce to ack, " + wait.name + ", " + which, percentile(samples, share) * 1e3, "ms", 0, goal,
+    result.metrics.push_back({"produce to ack, " + wait.name + ", " + which, percentile(samples, share) * 1e3, "ms", 0, goal,
                               percentile(raw_samples, share) * 1e3});
   };
   add("p50", 0.5, 0);
@@ -219,9 +219,9 @@ Result<> measure_messages(BenchResult& result) {
     mock_rates.push_back(messages / TRY(run_kcat({"-b", "mock", "-X", "test.mock.num.brokers=1"}, lines)));
     TRY(broker.stop());
   }
-  result.figures.push_back(
+  result.metrics.push_back(
       {"kcat -P (librdkafka), 100 B, acks=all, synced", median(rates), "messages/s", 0, 0, median(mock_rates)});
-  result.figures.push_back({"broker's part of that", median(broker_microseconds), "CPU us each"});
+  result.metrics.push_back({"broker's part of that", median(broker_microseconds), "CPU us each"});
   return {};
 }
 

@@ -27,9 +27,9 @@ double peak_memory_mb() {
 
 BenchResult run_checkers_bench() {
   BenchResult result{"checkers", {}};
-  for (const auto rows : {linearizability_figures, transactions_figures, log_figures, messaging_figures}) {
-    const std::vector<Figure> figures = rows();
-    result.figures.insert(result.figures.end(), figures.begin(), figures.end());
+  for (const auto rows : {linearizability_metrics, transactions_metrics, log_metrics, messaging_metrics}) {
+    const std::vector<Metric> metrics = rows();
+    result.metrics.insert(result.metrics.end(), metrics.begin(), metrics.end());
   }
   return result;
 }

@@ -20,14 +20,14 @@ double median_ms(const std::function<void()>& work);
 double peak_memory_mb();
 
 /// bench/linearizability_bench.cc
-std::vector<Figure> linearizability_figures();
+std::vector<Metric> linearizability_metrics();
 /// bench/log_bench.cc
-std::vector<Figure> log_figures();
+std::vector<Metric> log_metrics();
 /// bench/messaging_bench.cc
-std::vector<Figure> messaging_figures();
+std::vector<Metric> messaging_metrics();
 
 /// bench/transactions_bench.cc
-std::vector<Figure> transactions_figures();
+std::vector<Metric> transactions_metrics();
 
 /// Runs the benchmarks of all checkers.
 BenchResult run_checkers_bench();

@@ -81,10 +81,10 @@ Result<> measure_runs(const Runs& runs, BenchResult& result) {
   work.seconds = percentile(seconds, 0.5);
   const std::string name = runs.name;
   const double milliseconds = work.seconds / static_cast<double>(runs.seeds) * 1e3;
-  result.figures.push_back({name + ", a seed", milliseconds, "ms of a core", 0, runs.seconds_goal * 1e3});
-  result.figures.push_back({name + ", simulated : wall", work.simulated / work.seconds, "s/s"});
-  result.figures.push_back({name + ", events", work.events / work.seconds, "1/s"});
-  result.figures.push_back({name + ", client operations", work.operations / work.seconds, "1/s"});
+  result.metrics.push_back({name + ", a seed", milliseconds, "ms of a core", 0, runs.seconds_goal * 1e3});
+  result.metrics.push_back({name + ", simulated : wall", work.simulated / work.seconds, "s/s"});
+  result.metrics.push_back({name + ", events", work.events / work.seconds, "1/s"});
+  result.metrics.push_back({name + ", client operations", work.operations / work.seconds, "1/s"});
   return {};
 }
 
@@ -177,7 +177,7 @@ Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
     config.requests_in_flight_max = how.requests_in_flight;
     const Samples samples = TRY(steady_load(env, cluster, config));
     const auto add = [&](const std::string& suffix, double share, double goal_ms) {
-      result.figures.push_back(
+      result.metrics.push_back(
           {how.name + suffix, percentile(samples, share) * 1e3, "ms", 0, goal_ms, percentile(raw, share) * 1e3});
     };
     add(", p50", 0.5, 0);
@@ -224,8 +224,8 @@ Result<> measure_cost(BenchResult& result) {
     TRY(plain(producer.flush(env.clock.now() + 120s)));
     const double wall = static_cast<double>((env.clock.now() - begin).count()) / 1e9;
     const double used = TRY(cluster.processor_seconds()) - before;
-    result.figures.push_back({"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
-    result.figures.push_back({"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
+    result.metrics.push_back({"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
+    result.metrics.push_back({"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
     return {};
   }));
   return cluster.stop();
@@ -234,7 +234,7 @@ Result<> measure_cost(BenchResult& result) {
 }  // namespace
 
 Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)>& progress) {
-  BenchResult result{.name = "cluster", .figures = {}};
+  BenchResult result{.name = "cluster", .metrics = {}};
   progress("seeds of a small cluster");
   TRY(measure_runs({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07}, result));
   progress("a hundred brokers");

@@ -22,7 +22,7 @@ constexpr std::size_t table_value_bytes = 1000;
 struct CompactionSamples {
   Samples megabytes_per_second;
   Samples busy_p99_ms;
-  Samples calm_p99_ms;
+  Samples fault_free_p99_ms;
   Samples more_megabytes;
 };
 
@@ -56,7 +56,7 @@ Result<> compact_once(CompactionSamples& samples) {
   TRY(fill_table(client));
   TRY(client.create_topic("other", Durability::synced));
   const Batch one = make_batch(0, table_value_bytes);
-  const Samples calm = TRY(client.produce_timed("other", one, 10'000));
+  const Samples fault_free = TRY(client.produce_timed("other", one, 10'000));
   const double megabytes_before = megabytes_resident(broker.pid_of(1));
 
   TRY(client.configure_topic("table", {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1"}}));
@@ -71,7 +71,7 @@ Result<> compact_once(CompactionSamples& samples) {
     clean_end = TRY(client.clean_end("table"));
   }
   samples.megabytes_per_second.push_back(static_cast<double>(table_records) * table_value_bytes / 1e6 / (now_seconds() - began));
-  samples.calm_p99_ms.push_back(percentile(calm, 0.99) * 1e3);
+  samples.fault_free_p99_ms.push_back(percentile(fault_free, 0.99) * 1e3);
   samples.busy_p99_ms.push_back(percentile(busy, 0.99) * 1e3);
   samples.more_megabytes.push_back(megabytes - megabytes_before);
   return broker.stop();
@@ -82,10 +82,10 @@ Result<> compact_once(CompactionSamples& samples) {
 Result<> measure_compaction(BenchResult& result) {
   CompactionSamples samples;
   for (int round = 0; round < 5; ++round) TRY(compact_once(samples));
-  result.figures.push_back({"compaction of 1 KB records", percentile(samples.megabytes_per_second, 0.5), "MB/s", 150});
-  result.figures.push_back({"produce p99 during compaction", percentile(samples.busy_p99_ms, 0.5), "ms", 0, 0,
-                            percentile(samples.calm_p99_ms, 0.5), 1.5});
-  result.figures.push_back({"more memory during compaction", percentile(samples.more_megabytes, 0.5), "MB", 0, 16});
+  result.metrics.push_back({"compaction of 1 KB records", percentile(samples.megabytes_per_second, 0.5), "MB/s", 150});
+  result.metrics.push_back({"produce p99 during compaction", percentile(samples.busy_p99_ms, 0.5), "ms", 0, 0,
+                            percentile(samples.fault_free_p99_ms, 0.5), 1.5});
+  result.metrics.push_back({"more memory during compaction", percentile(samples.more_megabytes, 0.5), "MB", 0, 16});
   result.notes.emplace_back(
       "Compaction: 200 MB with 100,000 keys, median of five. Raw is the same producer just before the pass.");
   return {};

@@ -70,14 +70,14 @@ class SettlingGroup {
     request.topic_partitions.emplace();
     TRY(sleep_until(target_.env.clock.now() + number * 5ms));  // spreads the heartbeats over the interval
     while (number < present_) {
-      const auto answer = TRY(plain(connection.coordinator.ask(request, {target_.deadline()})));
-      interval_ = std::chrono::milliseconds(answer.heartbeat_interval_ms);
-      request.member_epoch = member.epoch = answer.member_epoch;
+      const auto response = TRY(plain(connection.coordinator.ask(request, {target_.deadline()})));
+      interval_ = std::chrono::milliseconds(response.heartbeat_interval_ms);
+      request.member_epoch = member.epoch = response.member_epoch;
       request.subscribed_topic_names.reset();
       member.heard = target_.env.clock.now();
-      if (answer.assignment) take(*answer.assignment, member, request);
+      if (response.assignment) take(*response.assignment, member, request);
       changed_.notify_all();
-      if (!answer.assignment) TRY(sleep_until(member.heard + interval_));
+      if (!response.assignment) TRY(sleep_until(member.heard + interval_));
     }
     if (number != size - 1) return {};
     request.member_epoch = -1;
@@ -94,7 +94,7 @@ class SettlingGroup {
       const Member& gone = members_[static_cast<std::size_t>(--present_)];
       TRY(wait_settled());
       const std::chrono::duration<double> took = target_.env.clock.now() - gone.heard - (leaves ? 0s : session);
-      result.figures.push_back({leaves ? "100 members settle after one has left" : "the same after a session has ended",
+      result.metrics.push_back({leaves ? "100 members settle after one has left" : "the same after a session has ended",
                                 took / interval_, "heartbeats", 0, 2});
     }
     present_ = 0;
@@ -144,9 +144,9 @@ Result<> measure_assignors(BenchResult& result) {
   const double uniform = TRY(assignment_ms(group::assign_uniform, large_group(1)));
   const double mixed = TRY(assignment_ms(group::assign_uniform, large_group(50)));
   const double range = TRY(assignment_ms(group::assign_range, large_group(1)));
-  result.figures.push_back({"10,000 partitions to 1,000 members, uniform", uniform, "ms of a core", 0, 50});
-  result.figures.push_back({"the same with 50 different subscriptions", mixed, "ms of a core", 0, 50});
-  result.figures.push_back({"10,000 partitions to 1,000 members, range", range, "ms of a core", 0, 50});
+  result.metrics.push_back({"10,000 partitions to 1,000 members, uniform", uniform, "ms of a core", 0, 50});
+  result.metrics.push_back({"the same with 50 different subscriptions", mixed, "ms of a core", 0, 50});
+  result.metrics.push_back({"10,000 partitions to 1,000 members, range", range, "ms of a core", 0, 50});
   return {};
 }
 
@@ -174,7 +174,7 @@ Result<> measure_commits(const LoadTarget& target, BenchResult& result) {
       return {};
     };
     const Samples samples = TRY(repeat_operation(target, count, commit));
-    result.figures.push_back(
+    result.metrics.push_back(
         {groups == 1 ? "offset commits, 64 connections of one group" : "the same in 64 groups", rate_of(samples), "1/s", 50'000});
   }
   return {};

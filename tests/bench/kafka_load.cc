@@ -64,7 +64,7 @@ std::vector<std::uint8_t> fetch_frame(const std::string& topic, std::int64_t off
 }
 
 template <class M>
-Result<M> decode_answer(const Slice& frame, protocol::Version version) {
+Result<M> decode_response(const Slice& frame, protocol::Version version) {
   protocol::Reader reader(frame);
   TRY(protocol::decode_response_header(reader, M::api_key, version));
   return protocol::decode<M>(reader.rest(), version);
@@ -107,8 +107,8 @@ Result<> KafkaLoad::create_topic(const std::string& topic, Durability durability
   wanted.replication_factor = 1;
   if (durability == Durability::page_cache) wanted.configs.push_back({"flush.messages", std::to_string(INT64_MAX)});
   TRY(send_frame(frame_of(create_topics_version, request)));
-  const auto answer = TRY(decode_answer<CreateTopicsResponse>(TRY(receive_frame()), create_topics_version));
-  return check(answer.topics.at(0).error_code, "create topic");
+  const auto response = TRY(decode_response<CreateTopicsResponse>(TRY(receive_frame()), create_topics_version));
+  return check(response.topics.at(0).error_code, "create topic");
 }
 
 Result<> KafkaLoad::configure_topic(const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings) {
@@ -118,8 +118,8 @@ Result<> KafkaLoad::configure_topic(const std::string& topic, const std::vector<
   request.resources.push_back({topic_resource, topic, {}});
   for (const auto& [key, value] : settings) request.resources.back().configs.push_back({.name = key, .value = value});
   TRY(send_frame(frame_of(version, request)));
-  const auto answer = TRY(decode_answer<protocol::IncrementalAlterConfigsResponse>(TRY(receive_frame()), version));
-  return check(answer.responses.at(0).error_code, "configure topic");
+  const auto response = TRY(decode_response<protocol::IncrementalAlterConfigsResponse>(TRY(receive_frame()), version));
+  return check(response.responses.at(0).error_code, "configure topic");
 }
 
 Result<std::int64_t> KafkaLoad::clean_end(const std::string& topic) {
@@ -127,19 +127,19 @@ Result<std::int64_t> KafkaLoad::clean_end(const std::string& topic) {
   protocol::DescribeLogDirsRequest request;
   request.topics.emplace().push_back({topic, {0}});
   TRY(send_frame(frame_of(version, request)));
-  const auto answer = TRY(decode_answer<protocol::DescribeLogDirsResponse>(TRY(receive_frame()), version));
-  return answer.results.at(0).topics.at(0).partitions.at(0).compaction.clean_end;
+  const auto response = TRY(decode_response<protocol::DescribeLogDirsResponse>(TRY(receive_frame()), version));
+  return response.results.at(0).topics.at(0).partitions.at(0).compaction.clean_end;
 }
 
 Result<> KafkaLoad::receive_produced() {
-  const auto answer = TRY(decode_answer<ProduceResponse>(TRY(receive_frame()), produce_version));
-  return check(answer.responses.at(0).partition_responses.at(0).error_code, "produce");
+  const auto response = TRY(decode_response<ProduceResponse>(TRY(receive_frame()), produce_version));
+  return check(response.responses.at(0).partition_responses.at(0).error_code, "produce");
 }
 
 Result<> KafkaLoad::produce(const std::string& topic, const Batch& batch, std::size_t count, std::size_t in_flight) {
   const std::vector<std::uint8_t> frame = produce_frame(topic, batch);
-  for (std::size_t sent = 0, answered = 0; answered < count; ++answered) {
-    for (; sent < count && sent - answered < in_flight; ++sent) TRY(send_frame(frame));
+  for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
+    for (; sent < count && sent - responded < in_flight; ++sent) TRY(send_frame(frame));
     TRY(receive_produced());
   }
   return {};
@@ -161,11 +161,11 @@ Result<std::vector<double>> KafkaLoad::produce_timed(const std::string& topic, c
 Result<> KafkaLoad::consume(const std::string& topic, const Batch& batch, std::size_t first, std::size_t count,
                             std::size_t in_flight) {
   const auto offset_of = [&](std::size_t index) { return static_cast<std::int64_t>(first + index) * batch.records; };
-  for (std::size_t sent = 0, answered = 0; answered < count; ++answered) {
-    for (; sent < count && sent - answered < in_flight; ++sent)
+  for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
+    for (; sent < count && sent - responded < in_flight; ++sent)
       TRY(send_frame(fetch_frame(topic, offset_of(sent), batch.bytes.size())));
-    const auto answer = TRY(decode_answer<FetchResponse>(TRY(receive_frame()), fetch_version));
-    const FetchResponse::Topic::Partition& partition = answer.responses.at(0).partitions.at(0);
+    const auto response = TRY(decode_response<FetchResponse>(TRY(receive_frame()), fetch_version));
+    const FetchResponse::Topic::Partition& partition = response.responses.at(0).partitions.at(0);
     TRY(check(partition.error_code, "fetch"));
     if (partition.records.size() != batch.bytes.size())
       return Error(Errc::internal, "a fetch got " + std::to_string(partition.records.size()) + " bytes");

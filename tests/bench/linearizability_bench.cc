@@ -29,8 +29,8 @@ struct Workload {
   std::uint64_t timeouts_per_mille = 0;  // Half of the timed-out operations take effect, some of them much later.
 };
 
-template <class Op, class Draw, class Serve>
-std::vector<Op> run_clients(const Workload& load, RandomStream& random, Draw draw, Serve serve) {
+template <class Op, class Sampler, class Serve>
+std::vector<Op> run_clients(const Workload& load, RandomStream& random, Sampler sample, Serve serve) {
   enum class Step : std::uint8_t { invoke, effect, completion };
   using Event = std::tuple<std::uint64_t, std::uint64_t, Step, std::uint32_t, std::uint32_t>;  // time, tie, client, operation
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events;
@@ -59,7 +59,7 @@ std::vector<Op> run_clients(const Workload& load, RandomStream& random, Draw dra
       operations.push_back({.process = static_cast<std::int32_t>(client),
                             .invoke_index = index++,
                             .outcome = times_out ? lin::Outcome::indefinite : lin::Outcome::ok,
-                            .input = draw(random, next),
+                            .input = sample(random, next),
                             .source = next});
       if (!times_out || happens) events.emplace(time + effect + (times_out ? late : 0), ties++, Step::effect, client, next);
       if (times_out) {
@@ -75,7 +75,7 @@ std::vector<Op> run_clients(const Workload& load, RandomStream& random, Draw dra
 std::vector<lin::RegisterOperation> etcd_like(std::uint64_t seed) {
   RandomStream random = RandomSource(seed).stream("etcd");
   lin::Value server = lin::nil;
-  const auto draw = [](RandomStream& stream, std::uint32_t) {
+  const auto sample = [](RandomStream& stream, std::uint32_t) {
     lin::RegisterInput input{.kind = static_cast<lin::RegisterInput::Kind>(stream.below(3))};
     const auto value = static_cast<lin::Value>(stream.below(5));
     const auto expected = static_cast<lin::Value>(stream.below(5));
@@ -90,7 +90,7 @@ std::vector<lin::RegisterOperation> etcd_like(std::uint64_t seed) {
       server = operation.input.value;
   };
   auto history =
-      run_clients<lin::RegisterOperation>({.clients = 5, .operations = 85, .timeouts_per_mille = 120}, random, draw, serve);
+      run_clients<lin::RegisterOperation>({.clients = 5, .operations = 85, .timeouts_per_mille = 120}, random, sample, serve);
   if (seed % 2 == 0) {  // Half of the histories contain a wrong result.
     for (std::size_t i = 20 + random.below(60); i < history.size(); ++i) {
       lin::RegisterOperation& operation = history[i];
@@ -106,7 +106,7 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
   RandomStream random = RandomSource(7).stream("kv");
   constexpr std::uint32_t keys = 10;
   std::vector<std::string> server(keys);
-  const auto draw = [](RandomStream& stream, std::uint32_t number) {
+  const auto sample = [](RandomStream& stream, std::uint32_t number) {
     const std::uint64_t what = stream.below(100);
     lin::KvInput input{.key = static_cast<lin::Key>(stream.below(keys))};
     if (what >= 50)
@@ -119,7 +119,7 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
     if (operation.input.kind == lin::KvInput::Kind::put) value.clear();
     value += operation.input.value;
   };
-  auto history = run_clients<lin::KvOperation>({.clients = 50, .operations = 2000}, random, draw, serve);
+  auto history = run_clients<lin::KvOperation>({.clients = 50, .operations = 2000}, random, sample, serve);
   if (!spoiled) return history;
   // One of the last reads returns what was there when another one, long before, had ended.
   std::vector<lin::KvOperation*> reads;
@@ -134,7 +134,7 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
 std::vector<lin::RegisterOperation> register_history(std::uint32_t count) {
   RandomStream random = RandomSource(11).stream("register");
   lin::Value server = lin::nil;
-  const auto draw = [](RandomStream& stream, std::uint32_t number) {
+  const auto sample = [](RandomStream& stream, std::uint32_t number) {
     lin::RegisterInput input{.kind = static_cast<lin::RegisterInput::Kind>(stream.below(2))};
     if (input.kind == lin::RegisterInput::Kind::write) input.value = number;
     return input;
@@ -143,7 +143,7 @@ std::vector<lin::RegisterOperation> register_history(std::uint32_t count) {
     operation.output.value = server;
     if (operation.input.kind == lin::RegisterInput::Kind::write) server = operation.input.value;
   };
-  return run_clients<lin::RegisterOperation>({.clients = 20, .operations = count, .timeouts_per_mille = 10}, random, draw, serve);
+  return run_clients<lin::RegisterOperation>({.clients = 20, .operations = count, .timeouts_per_mille = 10}, random, sample, serve);
 }
 
 // Every value is put once; `last_in_first_out`: a stack.
@@ -151,7 +151,7 @@ std::vector<lin::QueueOperation> queue_history(std::uint32_t count, bool last_in
   RandomStream random = RandomSource(13).stream("queue");
   std::vector<lin::Value> server;
   std::size_t front = 0;
-  const auto draw = [](RandomStream& stream, std::uint32_t number) {
+  const auto sample = [](RandomStream& stream, std::uint32_t number) {
     lin::QueueInput input{.kind = static_cast<lin::QueueInput::Kind>(stream.below(2))};
     if (input.kind == lin::QueueInput::Kind::put) input.value = number;
     return input;
@@ -164,13 +164,13 @@ std::vector<lin::QueueOperation> queue_history(std::uint32_t count, bool last_in
       if (last_in_first_out) server.pop_back();
     }
   };
-  return run_clients<lin::QueueOperation>({.clients = 20, .operations = count}, random, draw, serve);
+  return run_clients<lin::QueueOperation>({.clients = 20, .operations = count}, random, sample, serve);
 }
 
 std::vector<lin::SetOperation> set_history(std::uint32_t count) {
   RandomStream random = RandomSource(17).stream("set");
   std::vector<bool> server(count + 1, false);
-  const auto draw = [](RandomStream& stream, std::uint32_t number) {
+  const auto sample = [](RandomStream& stream, std::uint32_t number) {
     lin::SetInput input{.kind = static_cast<lin::SetInput::Kind>(stream.below(3))};
     input.element = input.kind == lin::SetInput::Kind::add ? number : static_cast<lin::Value>(stream.below(number + 1));
     return input;
@@ -178,40 +178,40 @@ std::vector<lin::SetOperation> set_history(std::uint32_t count) {
   const auto serve = [&](lin::SetOperation& operation) {
     const auto element = static_cast<std::size_t>(operation.input.element);
     const bool yes = operation.input.kind == lin::SetInput::Kind::add ? !server[element] : server[element];
-    operation.output.answer = yes ? lin::SetOutput::Answer::yes : lin::SetOutput::Answer::no;
+    operation.output.result = yes ? lin::SetOutput::Reply::yes : lin::SetOutput::Reply::no;
     if (operation.input.kind != lin::SetInput::Kind::contains) server[element] = operation.input.kind == lin::SetInput::Kind::add;
   };
-  return run_clients<lin::SetOperation>({.clients = 20, .operations = count}, random, draw, serve);
+  return run_clients<lin::SetOperation>({.clients = 20, .operations = count}, random, sample, serve);
 }
 
-std::vector<Figure> kv_figures() {
-  std::vector<Figure> figures;
+std::vector<Metric> kv_metrics() {
+  std::vector<Metric> metrics;
   const std::vector<lin::KvOperation> valid = kv_like(false);
   const std::vector<lin::KvOperation> invalid = kv_like(true);
   const lin::Options verdict_only{.witness_steps = 0};
-  figures.push_back({.name = "kv, 50 clients, 2,000 ops, valid",
+  metrics.push_back({.name = "kv, 50 clients, 2,000 ops, valid",
                      .value = median_ms([&] { ENSURE(lin::check(lin::Kv{}, valid).outcome == Verdict::Outcome::valid); }),
                      .unit = "ms",
                      .at_most = 5});
-  figures.push_back(
+  metrics.push_back(
       {.name = "the same, invalid: the verdict",
        .value = median_ms([&] { ENSURE(lin::check(lin::Kv{}, invalid, verdict_only).outcome == Verdict::Outcome::invalid); }),
        .unit = "ms",
        .at_most = 5});
   const auto picture = [&] { ENSURE(!reports::lanes_dot(lin::check(lin::Kv{}, invalid)).empty()); };
-  figures.push_back(
+  metrics.push_back(
       {.name = "the same, with the witness and its picture", .value = median_ms(picture), .unit = "ms", .at_most = 50});
-  figures.push_back({.name = "memory of all this", .value = peak_memory_mb(), .unit = "MB", .at_most = 200});
-  return figures;
+  metrics.push_back({.name = "memory of all this", .value = peak_memory_mb(), .unit = "MB", .at_most = 200});
+  return metrics;
 }
 
 // The same check at n, 10 n and 100 n operations.
 template <class Model, class History>
-void add_growth(std::vector<Figure>& figures, const std::string& name, const Model& model, History history) {
+void add_growth(std::vector<Metric>& metrics, const std::string& name, const Model& model, History history) {
   for (const auto& [count, text] :
        {std::pair{10'000u, ", 10,000 ops"}, {100'000u, ", 100,000 ops"}, {1'000'000u, ", 1,000,000 ops"}}) {
     const auto operations = history(count);
-    figures.push_back({.name = name + text,
+    metrics.push_back({.name = name + text,
                        .value = median_ms([&] { ENSURE(lin::check(model, operations).outcome == Verdict::Outcome::valid); }),
                        .unit = "ms"});
   }
@@ -219,21 +219,21 @@ void add_growth(std::vector<Figure>& figures, const std::string& name, const Mod
 
 }  // namespace
 
-std::vector<Figure> linearizability_figures() {
-  std::vector<Figure> figures = kv_figures();
+std::vector<Metric> linearizability_metrics() {
+  std::vector<Metric> metrics = kv_metrics();
   std::vector<std::vector<lin::RegisterOperation>> etcd;
   for (std::uint64_t seed = 0; seed < 100; ++seed) etcd.push_back(etcd_like(seed));
   const auto check_all = [&] {
     for (const auto& history : etcd) ENSURE(lin::check(lin::Register{}, history).outcome != Verdict::Outcome::unknown);
   };
-  figures.insert(
-      figures.begin(),
+  metrics.insert(
+      metrics.begin(),
       {.name = "register, 100 histories of 85 ops, 5 clients", .value = median_ms(check_all), .unit = "ms", .at_most = 10});
-  add_growth(figures, "register, distinct values", lin::Register{}, register_history);
-  add_growth(figures, "queue, distinct values", lin::Queue{}, [](std::uint32_t count) { return queue_history(count, false); });
-  add_growth(figures, "stack, distinct values", lin::Stack{}, [](std::uint32_t count) { return queue_history(count, true); });
-  add_growth(figures, "set", lin::Set{}, set_history);
-  return figures;
+  add_growth(metrics, "register, distinct values", lin::Register{}, register_history);
+  add_growth(metrics, "queue, distinct values", lin::Queue{}, [](std::uint32_t count) { return queue_history(count, false); });
+  add_growth(metrics, "stack, distinct values", lin::Stack{}, [](std::uint32_t count) { return queue_history(count, true); });
+  add_growth(metrics, "set", lin::Set{}, set_history);
+  return metrics;
 }
 
 }  // namespace faultline::bench

@@ -118,38 +118,38 @@ class LogWriter {
 };
 
 // Times the check of one history. A wrong verdict always counts as a missed goal.
-Figure timed(std::string name, double at_most, Verdict::Outcome expected, const std::function<Verdict::Outcome()>& judge) {
+Metric timed(std::string name, double at_most, Verdict::Outcome expected, const std::function<Verdict::Outcome()>& check) {
   Verdict::Outcome outcome = expected;
-  const double ms = median_ms([&] { outcome = judge(); });
+  const double ms = median_ms([&] { outcome = check(); });
   return {.name = std::move(name), .value = outcome == expected ? ms : at_most + 1e9, .unit = "ms", .at_most = at_most};
 }
 
 }  // namespace
 
-std::vector<Figure> log_figures() {
-  std::vector<Figure> figures;
-  const auto judged_by = [](const LogHistory& history, std::initializer_list<checkers::LogRule> rules) {
+std::vector<Metric> log_metrics() {
+  std::vector<Metric> metrics;
+  const auto checked_by = [](const LogHistory& history, std::initializer_list<checkers::LogRule> rules) {
     checkers::LogPromises promises = checkers::LogPromises::idempotent();
     promises.linearizable.emplace();
-    return judge_log(history, promises, std::span(rules.begin(), rules.size())).outcome;
+    return check_run_log(history, promises, std::span(rules.begin(), rules.size())).outcome;
   };
-  const auto linearizable = [&](const LogHistory& history) { return judged_by(history, {checkers::check_linearizability}); };
+  const auto linearizable = [&](const LogHistory& history) { return checked_by(history, {checkers::check_linearizability}); };
   for (const auto& [size, bound] : {std::pair{10000u, 0.0}, {100000u, 10.0}, {1000000u, 150.0}}) {
     const LogHistory history = LogWriter({0, 1}, false).run(size);
     const std::string what = std::to_string(size) + " operations, offsets known";
-    figures.push_back(
+    metrics.push_back(
         timed("log linearizability: " + what, bound, Verdict::Outcome::valid, [&] { return linearizable(history); }));
-    figures.push_back(timed("log checker: " + what, bound, Verdict::Outcome::valid,
-                            [&] { return judged_by(history, {checkers::check_contents, checkers::check_order}); }));
+    metrics.push_back(timed("log checker: " + what, bound, Verdict::Outcome::valid,
+                            [&] { return checked_by(history, {checkers::check_contents, checkers::check_order}); }));
   }
   constexpr double small_bound = 20;
   const LogHistory wrong = LogWriter({5, 100}, true).run(1000);
-  figures.push_back(timed("log linearizability: 1000 operations, 5 % indefinite, last read wrong", small_bound,
+  metrics.push_back(timed("log linearizability: 1000 operations, 5 % indefinite, last read wrong", small_bound,
                           Verdict::Outcome::invalid, [&] { return linearizable(wrong); }));
   const LogHistory indefinite = LogWriter({20, 100}, false).run(2000);
-  figures.push_back(timed("log linearizability: 2000 operations, 20 % indefinite", small_bound, Verdict::Outcome::valid,
+  metrics.push_back(timed("log linearizability: 2000 operations, 20 % indefinite", small_bound, Verdict::Outcome::valid,
                           [&] { return linearizable(indefinite); }));
-  return figures;
+  return metrics;
 }
 
 }  // namespace faultline::bench

@@ -90,19 +90,19 @@ class MessagingWriter {
 
 }  // namespace
 
-std::vector<Figure> messaging_figures() {
+std::vector<Metric> messaging_metrics() {
   constexpr double bound_ms = 1000;
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   for (const messaging::Checker checker : messaging::all_checkers()) {
     const messaging::History history = MessagingWriter().run(checker);
     const double ms = median_ms([&] { ENSURE(check(checker, history).verdict.outcome == checkers::Verdict::Outcome::valid); });
-    figures.push_back({.name = fmt::format("{}: {} operations, {} values", to_string(checker), history.operations.size(),
+    metrics.push_back({.name = fmt::format("{}: {} operations, {} values", to_string(checker), history.operations.size(),
                                            history.values.size()),
                        .value = ms,
                        .unit = "ms",
                        .at_most = bound_ms});
   }
-  return figures;
+  return metrics;
 }
 
 }  // namespace faultline::bench

@@ -25,7 +25,7 @@ sockaddr_in loopback(std::uint16_t port) {
   return address;
 }
 
-void answer_without_delay(int socket) {
+void respond_without_delay(int socket) {
   const int on = 1;
   setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 }
@@ -67,7 +67,7 @@ Result<OwnedFd> connect_to(std::uint16_t port) {
   const sockaddr_in address = loopback(port);
   if (connect(connected.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
     return system_error("connect");
-  answer_without_delay(connected.number());
+  respond_without_delay(connected.number());
   return connected;
 }
 
@@ -110,9 +110,9 @@ Result<> pin_to_one_core() {
 
 Result<TemporaryDirectory> TemporaryDirectory::make(const std::string& parent) {
   std::error_code error;
-  const std::filesystem::path place =
+  const std::filesystem::path position =
       parent.empty() ? std::filesystem::temp_directory_path(error) : std::filesystem::path(parent);
-  std::string pattern = (place / "faultline-bench-XXXXXX").string();
+  std::string pattern = (position / "faultline-bench-XXXXXX").string();
   if (mkdtemp(pattern.data()) == nullptr) return system_error("mkdtemp " + pattern);
   return TemporaryDirectory(std::move(pattern));
 }

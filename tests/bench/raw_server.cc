@@ -52,32 +52,32 @@ class RawConnection {
     if (body_.size() < head.body_bytes) body_.resize(head.body_bytes);
     const MutableBytes body(body_.data(), head.body_bytes);
     TRY(receive_all(socket_, body));
-    return head.order == RawOrder::read ? answer_read(body) : answer_write(body, head.order);
+    return head.order == RawOrder::read ? respond_to_read(body) : respond_to_write(body, head.order);
   }
 
-  Result<> answer_write(Bytes body, RawOrder order) {
-    std::array<std::uint8_t, raw_answer_bytes> answer{};
+  Result<> respond_to_write(Bytes body, RawOrder order) {
+    std::array<std::uint8_t, raw_response_bytes> response{};
     const std::uint32_t checksum = crc32c(body);
-    std::memcpy(answer.data(), &checksum, sizeof checksum);
+    std::memcpy(response.data(), &checksum, sizeof checksum);
     if (pwrite(file_, body.data(), body.size(), static_cast<off_t>(file_end_)) != static_cast<ssize_t>(body.size()))
       return system_error("write");
     file_end_ += body.size();
     if (order == RawOrder::write_and_sync_slowly) usleep(slow_sync_us);
     if (order != RawOrder::write && fdatasync(file_) != 0) return system_error("sync");
-    return send_all(socket_, answer);
+    return send_all(socket_, response);
   }
 
-  Result<> answer_read(Bytes body) {
+  Result<> respond_to_read(Bytes body) {
     ReadOrder wanted;
     std::memcpy(&wanted, body.data(), sizeof wanted);
-    if (piece_.size() < wanted.bytes + raw_answer_bytes) piece_.resize(wanted.bytes + raw_answer_bytes);
-    if (pread(file_, piece_.data() + raw_answer_bytes, wanted.bytes, static_cast<off_t>(wanted.offset)) !=
+    if (piece_.size() < wanted.bytes + raw_response_bytes) piece_.resize(wanted.bytes + raw_response_bytes);
+    if (pread(file_, piece_.data() + raw_response_bytes, wanted.bytes, static_cast<off_t>(wanted.offset)) !=
         static_cast<ssize_t>(wanted.bytes)) {
       return system_error("read");
     }
-    const std::uint32_t checksum = crc32c(Bytes(piece_).subspan(raw_answer_bytes, wanted.bytes));
+    const std::uint32_t checksum = crc32c(Bytes(piece_).subspan(raw_response_bytes, wanted.bytes));
     std::memcpy(piece_.data(), &checksum, sizeof checksum);
-    return send_all(socket_, Bytes(piece_).first(wanted.bytes + raw_answer_bytes));
+    return send_all(socket_, Bytes(piece_).first(wanted.bytes + raw_response_bytes));
   }
 
   const int socket_;
@@ -117,18 +117,18 @@ Result<> RawClient::write(Bytes body, RawOrder order, std::size_t count, std::si
   const FrameHead head{static_cast<std::uint32_t>(body.size()), order};
   std::memcpy(frame.data(), &head, sizeof head);
   std::memcpy(frame.data() + sizeof head, body.data(), body.size());
-  std::array<std::uint8_t, raw_answer_bytes> answer;
-  for (std::size_t sent = 0, answered = 0; answered < count; ++answered) {
-    for (; sent < count && sent - answered < in_flight; ++sent) TRY(send_all(socket_.number(), frame));
-    TRY(receive_all(socket_.number(), answer));
+  std::array<std::uint8_t, raw_response_bytes> response;
+  for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
+    for (; sent < count && sent - responded < in_flight; ++sent) TRY(send_all(socket_.number(), frame));
+    TRY(receive_all(socket_.number(), response));
   }
   return {};
 }
 
 Result<> RawClient::read(std::uint64_t first, std::size_t bytes, std::size_t count, std::size_t in_flight) {
-  std::vector<std::uint8_t> answer(raw_answer_bytes + bytes);
-  for (std::size_t sent = 0, answered = 0; answered < count; ++answered) {
-    for (; sent < count && sent - answered < in_flight; ++sent) {
+  std::vector<std::uint8_t> response(raw_response_bytes + bytes);
+  for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
+    for (; sent < count && sent - responded < in_flight; ++sent) {
       const FrameHead head{sizeof(ReadOrder), RawOrder::read};
       const ReadOrder order{first + sent * bytes, bytes};
       std::array<std::uint8_t, sizeof head + sizeof order> frame;
@@ -136,7 +136,7 @@ Result<> RawClient::read(std::uint64_t first, std::size_t bytes, std::size_t cou
       std::memcpy(frame.data() + sizeof head, &order, sizeof order);
       TRY(send_all(socket_.number(), frame));
     }
-    TRY(receive_all(socket_.number(), answer));
+    TRY(receive_all(socket_.number(), response));
   }
   return {};
 }

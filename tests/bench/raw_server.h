@@ -18,7 +18,7 @@ namespace faultline::bench {
 
 enum class RawOrder : std::uint8_t { write, write_and_sync, write_and_sync_slowly, read };
 
-inline constexpr std::size_t raw_answer_bytes = 16;
+inline constexpr std::size_t raw_response_bytes = 16;
 
 class RawServer {
  public:

@@ -12,15 +12,15 @@ std::string number(double value) {
   return text;
 }
 
-std::string goal(const Figure& figure) {
+std::string goal(const Metric& metric) {
   std::string text;
-  if (figure.at_least != 0) text = "at least " + number(figure.at_least);
-  if (figure.at_most != 0) text = "at most " + number(figure.at_most);
-  if (figure.at_most_raws != 0) text += (text.empty() ? "at most " : ", ") + number(figure.at_most_raws) + "x raw";
+  if (metric.at_least != 0) text = "at least " + number(metric.at_least);
+  if (metric.at_most != 0) text = "at most " + number(metric.at_most);
+  if (metric.at_most_raws != 0) text += (text.empty() ? "at most " : ", ") + number(metric.at_most_raws) + "x raw";
   return text;
 }
 
-std::string raw_limit(const Figure& figure) { return figure.raw == 0 ? "" : number(figure.raw); }
+std::string raw_limit(const Metric& metric) { return metric.raw == 0 ? "" : number(metric.raw); }
 
 std::string line(const char* name, const char* value, const char* unit, const std::string& goal, const std::string& raw,
                  const char* verdict) {
@@ -36,14 +36,14 @@ std::string json_number(const char* name, double value) {
 }  // namespace
 
 bool BenchResult::holds() const {
-  return std::all_of(figures.begin(), figures.end(), [](const Figure& figure) { return figure.holds(); });
+  return std::all_of(metrics.begin(), metrics.end(), [](const Metric& metric) { return metric.holds(); });
 }
 
 std::string BenchResult::to_text() const {
   std::string text = line("figure", "measured", "unit", "goal", "raw limit", "");
-  for (const Figure& figure : figures) {
-    text += line(figure.name.c_str(), number(figure.value).c_str(), figure.unit.c_str(), goal(figure), raw_limit(figure),
-                 figure.holds() ? "" : "MISSED");
+  for (const Metric& metric : metrics) {
+    text += line(metric.name.c_str(), number(metric.value).c_str(), metric.unit.c_str(), goal(metric), raw_limit(metric),
+                 metric.holds() ? "" : "MISSED");
   }
   for (const std::string& note : notes) text += note + "\n";
   return text;
@@ -51,12 +51,12 @@ std::string BenchResult::to_text() const {
 
 std::string BenchResult::to_json() const {
   std::string json = "{\"name\":\"" + name + "\",\"figures\":[";
-  for (const Figure& figure : figures) {
-    if (&figure != &figures.front()) json += ",";
-    json += "{\"name\":\"" + figure.name + "\",\"value\":" + number(figure.value) + ",\"unit\":\"" + figure.unit + "\"";
-    json += json_number("at_least", figure.at_least) + json_number("at_most", figure.at_most);
-    json += json_number("raw", figure.raw) + json_number("at_most_raws", figure.at_most_raws);
-    json += std::string(",\"holds\":") + (figure.holds() ? "true" : "false") + "}";
+  for (const Metric& metric : metrics) {
+    if (&metric != &metrics.front()) json += ",";
+    json += "{\"name\":\"" + metric.name + "\",\"value\":" + number(metric.value) + ",\"unit\":\"" + metric.unit + "\"";
+    json += json_number("at_least", metric.at_least) + json_number("at_most", metric.at_most);
+    json += json_number("raw", metric.raw) + json_number("at_most_raws", metric.at_most_raws);
+    json += std::string(",\"holds\":") + (metric.holds() ? "true" : "false") + "}";
   }
   json += "],\"notes\":[";
   for (const std::string& note : notes) json += (&note == &notes.front() ? "\"" : ",\"") + note + "\"";

@@ -7,7 +7,7 @@
 
 namespace faultline::bench {
 
-struct Figure {
+struct Metric {
   std::string name;
   double value = 0;
   std::string unit;
@@ -24,7 +24,7 @@ struct Figure {
 
 struct BenchResult {
   std::string name;
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   std::vector<std::string> notes{};  // what a reader has to know of how it was measured
 
   bool holds() const;

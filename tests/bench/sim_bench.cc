@@ -79,7 +79,7 @@ double measure_streams(const StreamLoad& load) {
 BenchResult run_sim_bench() {
   BenchResult result{"sim", {}};
   const auto add = [&](std::string name, const StreamLoad& load, double at_least) {
-    result.figures.push_back({std::move(name), median_of_five(load), "messages/s", at_least, 0});
+    result.metrics.push_back({std::move(name), median_of_five(load), "messages/s", at_least, 0});
   };
   add("simulated streams, 128 pairs, 100 B", {128, 100, 4'000'000}, 5e6);
   add("simulated streams, 128 pairs, 4 KiB", {128, 4096, 1'000'000}, 1.5e6);

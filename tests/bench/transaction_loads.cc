@@ -47,9 +47,9 @@ class TransactionSender {
  private:
   template <class Request>
   Result<> get_epoch(const Request& request) {
-    const auto answer = TRY(plain(coordinator_.ask(request, {target_.deadline()})));
+    const auto response = TRY(plain(coordinator_.ask(request, {target_.deadline()})));
     options_ = {
-        .producer_id = answer.producer_id, .producer_epoch = answer.producer_epoch, .base_sequence = 0, .transactional = true};
+        .producer_id = response.producer_id, .producer_epoch = response.producer_epoch, .base_sequence = 0, .transactional = true};
     return {};
   }
 
@@ -63,8 +63,8 @@ class TransactionSender {
   client::ClientResult<> send(std::int32_t broker, const protocol::ProduceRequest::Topic& batches) {
     protocol::ProduceRequest request{std::nullopt, -1, 30'000, {batches}};
     if (options_.transactional) request.transactional_id = coordinator_.key();
-    const auto answer = TRY(cluster_.call(broker, request, {target_.deadline(), protocol::last_produce_version_by_name}));
-    for (const auto& partition : answer.responses.at(0).partition_responses) {
+    const auto response = TRY(cluster_.call(broker, request, {target_.deadline(), protocol::last_produce_version_by_name}));
+    for (const auto& partition : response.responses.at(0).partition_responses) {
       if (partition.error_code != protocol::ErrorCode::none) return client::ClientError(partition.error_code, "Produce");
     }
     return {};
@@ -96,11 +96,11 @@ Result<> measure_producer_transactions(const LoadTarget& target, BenchResult& re
   const Samples plain_times = TRY(repeat_operation(target, 1, [&](std::int32_t) { return plain_sender.produce(0, all); }));
   const double plain_ms = percentile(plain_times, 0.99) * 1e3;
   const double transaction_ms = percentile(TRY(transact(1, all)), 0.99) * 1e3;
-  result.figures.push_back({"transactions of 64 producers, one partition each", narrow, "1/s", 5000});
-  result.figures.push_back({"the same with ten partitions each", wide, "1/s"});
-  result.figures.push_back({"100 records to 10 partitions, acks=all, p99", plain_ms, "ms"});
-  result.figures.push_back({"the same as a transaction, p99", transaction_ms, "ms"});
-  result.figures.push_back({"transaction : plain", transaction_ms / plain_ms, "times", 0, 4});
+  result.metrics.push_back({"transactions of 64 producers, one partition each", narrow, "1/s", 5000});
+  result.metrics.push_back({"the same with ten partitions each", wide, "1/s"});
+  result.metrics.push_back({"100 records to 10 partitions, acks=all, p99", plain_ms, "ms"});
+  result.metrics.push_back({"the same as a transaction, p99", transaction_ms, "ms"});
+  result.metrics.push_back({"transaction : plain", transaction_ms / plain_ms, "times", 0, 4});
   return {};
 }
 

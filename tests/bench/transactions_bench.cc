@@ -106,10 +106,10 @@ double milliseconds(const TransactionHistory& history, std::uint32_t runs, Verdi
 
 }  // namespace
 
-std::vector<Figure> transactions_figures() {
-  std::vector<Figure> figures;
+std::vector<Metric> transactions_metrics() {
+  std::vector<Metric> metrics;
   const auto at_most = [&](std::string name, double value, std::string unit, double bound) {
-    figures.push_back({.name = std::move(name), .value = value, .unit = std::move(unit), .at_most = bound});
+    metrics.push_back({.name = std::move(name), .value = value, .unit = std::move(unit), .at_most = bound});
   };
   at_most("transactions, one component of 10,000, shortest cycle", milliseconds(ring(10'000), 5, Verdict::Outcome::invalid), "ms",
           5000);
@@ -120,7 +120,7 @@ std::vector<Figure> transactions_figures() {
   at_most("transactions, list-append, 10,000,000", milliseconds(Generator().run(10'000'000), 1, Verdict::Outcome::valid), "ms",
           10'000);
   at_most("transactions, peak memory with the 10,000,000 in it", peak_memory_mb(), "MB", 4096);
-  return figures;
+  return metrics;
 }
 
 }  // namespace faultline::bench

@@ -34,7 +34,7 @@ inline std::string all_events(Format format, TextInput& input) {
 
 // Returns the result of `converter`, or nothing if the converter refused an event.
 template <class Converter>
-auto judge(Format format, std::string_view text, Converter converter) -> std::optional<decltype(std::move(converter).take())> {
+auto check_text_as(Format format, std::string_view text, Converter converter) -> std::optional<decltype(std::move(converter).take())> {
   TextInput input(text, "fuzz");
   const auto reader = make_reader(format, input);
   Event event;
@@ -78,10 +78,10 @@ inline int fuzz_history(Format format, const std::uint8_t* data, std::size_t siz
       },
       "fuzz");
   ENSURE(all_events(format, whole) == all_events(format, pieces));
-  for (const Model model : all_models()) judge(format, text, OperationConverter(model));
-  for (const bool lists : {true, false}) judge(format, text, TransactionConverter(lists));
+  for (const Model model : all_models()) check_text_as(format, text, OperationConverter(model));
+  for (const bool lists : {true, false}) check_text_as(format, text, TransactionConverter(lists));
   for (const messaging::Checker checker : messaging::all_checkers()) {
-    if (const auto read = judge(format, text, MessagingConverter(checker))) messaging::check(checker, *read);
+    if (const auto read = check_text_as(format, text, MessagingConverter(checker))) messaging::check(checker, *read);
   }
   write_again(format, text);
   TextInput input(text, "fuzz");

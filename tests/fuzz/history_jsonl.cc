@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ENSURE(history.error().detail.starts_with("fuzz:"));
     return 0;
   }
-  judge_log(*history, LogPromises::idempotent());
+  check_run_log(*history, LogPromises::idempotent());
   const std::string text = write_history(*history);
   const auto again = read_history(text, "again");
   ENSURE(again.has_value());

@@ -50,7 +50,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto request = protocol::request_of(header->api_key).decode(reader, header->api_version)) {
     harness::Exchange exchange{.api = header->api_key};
     harness::WireLog(identity).read_request(exchange, *request);
-    (void)deed_in(exchange);
+    (void)action_in(exchange);
   }
   return 0;
 }

@@ -30,7 +30,7 @@ void check_batch(const BatchView& batch) {
   ENSURE(read_records(batch, decompressed_bytes_max).value().front().timestamp == 12345);
 }
 
-void mend(const Slice& bytes) {
+void repair(const Slice& bytes) {
   std::uint8_t* to = bytes.writable().data();
   store_be(to + 8, static_cast<std::int32_t>(bytes.size() - batch_prefix_bytes));
   to[16] = 2;
@@ -42,7 +42,7 @@ void mend(const Slice& bytes) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const Slice bytes = Slice::copy_of(Bytes(data + 1, size - 1));
-  if ((data[0] & 1) != 0 && bytes.size() >= batch_header_bytes) mend(bytes);
+  if ((data[0] & 1) != 0 && bytes.size() >= batch_header_bytes) repair(bytes);
   BatchIterator batches(bytes);
   while (true) {
     const Result<std::optional<BatchView>> batch = batches.next();

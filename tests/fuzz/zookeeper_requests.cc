@@ -55,7 +55,7 @@ class Server {
     if (is_logged(request->code())) {
       write(client, frame, request->xid);
     } else {
-      answer(client, *request);
+      respond(client, *request);
     }
     reap(request->xid);
     continue_snapshot();
@@ -105,7 +105,7 @@ class Server {
     ENSURE(state_.apply(command)->is_ignored);
   }
 
-  void answer(Client& client, const Request& request) {
+  void respond(Client& client, const Request& request) {
     const Operation& operation = request.operation;
     switch (request.code()) {
       case OpCode::auth: client.identities.push_back(digest_identity(request.credentials.id)); return;

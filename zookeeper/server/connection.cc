@@ -84,8 +84,8 @@ Result<> Connection::serve(tls::TlsStream* secure) {
   if (secure != nullptr) TRY(begin_tls(*secure));
   const std::int32_t first = TRY(frames_.peek_length());
   if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();  // Yield, because many connections may send a four-letter word at the same time.
-  if (const std::optional<std::string> answer = answer_four_letter_word(first, service_)) {
-    output_.bytes(as_bytes(*answer));
+  if (const std::optional<std::string> response = respond_to_four_letter_word(first, service_)) {
+    output_.bytes(as_bytes(*response));
     output_grew();
     return {};
   }
@@ -156,7 +156,7 @@ Result<> Connection::take_request() {
   TRY(wait_for_queue());
   const std::size_t bytes = may_be_queued(code) ? 0 : reply_bytes(tree, queued.request, session_, maybe_yield);
   if (!may_be_queued(code)) TRY(queued.memory.grow(bytes));
-  queued.error == ErrorCode::ok&& visits_descendants(code) ? respond_to_long_read(queued, bytes) : answer_locally(queued);
+  queued.error == ErrorCode::ok&& visits_descendants(code) ? respond_to_long_read(queued, bytes) : respond_locally(queued);
   return {};
 }
 
@@ -218,11 +218,11 @@ Result<> Connection::finish_reconfig() {
 void Connection::take_write_outcome(const Outcome& outcome) {
   if (tasks_.cancelled()) return;
   respond(queue_.front(), outcome.reply);
-  for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue()) answer_locally(queue_.front());
+  for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue()) respond_locally(queue_.front());
   reader_news_.notify_one();
 }
 
-void Connection::answer_locally(const Queued& queued) {
+void Connection::respond_locally(const Queued& queued) {
   const Request& request = queued.request;
   respond(queued, queued.error == ErrorCode::ok ? carry_out(request) : Reply{.code = request.code(), .error = queued.error});
 }

@@ -36,7 +36,7 @@ class Service;
 struct Traffic {
   std::int64_t received = 0;  // frames
   std::int64_t sent = 0;
-  std::int64_t answered = 0;
+  std::int64_t responded = 0;
   Duration latency_min = Duration::max();
   Duration latency_max{};
   Duration latency_sum{};
@@ -114,7 +114,7 @@ class Connection {
   void enqueue(Queued queued);
   void dequeue();
   Result<> finish_reconfig();
-  void answer_locally(const Queued& queued);
+  void respond_locally(const Queued& queued);
   bool has_lease(Time now) const;
 
   // output.cc

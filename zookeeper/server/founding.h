@@ -48,9 +48,9 @@ enum class Founding : std::uint8_t {
   refuse_import,  // The ensemble began without this server's import, or with an older import.
 };
 
-/// `answers` holds the responses of the other participants so far, by id. `imported` is as in
+/// `responses` holds the responses of the other participants so far, by id. `imported` is as in
 /// Standing.
 Founding decide_founding(const Members& members, std::int32_t self, Zxid imported,
-                         const std::map<std::int32_t, Standing>& answers);
+                         const std::map<std::int32_t, Standing>& responses);
 
 }  // namespace faultline::zookeeper

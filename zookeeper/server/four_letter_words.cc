@@ -18,8 +18,8 @@ std::int64_t milliseconds_in(Duration time) { return std::chrono::duration_cast<
 
 struct Latency {
   explicit Latency(const Traffic& traffic)
-      : min(traffic.answered == 0 ? 0 : milliseconds_in(traffic.latency_min)), max(milliseconds_in(traffic.latency_max)) {
-    const std::int64_t microseconds = traffic.latency_sum.count() / std::max<std::int64_t>(traffic.answered, 1) / 1000;
+      : min(traffic.responded == 0 ? 0 : milliseconds_in(traffic.latency_min)), max(milliseconds_in(traffic.latency_max)) {
+    const std::int64_t microseconds = traffic.latency_sum.count() / std::max<std::int64_t>(traffic.responded, 1) / 1000;
     mean = fmt::format("{}.{:03}", microseconds / 1000, microseconds % 1000);
   }
 
@@ -43,7 +43,7 @@ std::string connection_lines(const Service& service, bool with_sessions) {
       const Latency latency(traffic);
       text += fmt::format(",sid={},to={},minlat={},avglat={},maxlat={}", hex(connection->session()),
                           milliseconds_in(connection->timeout()), latency.min,
-                          milliseconds_in(traffic.latency_sum) / std::max<std::int64_t>(traffic.answered, 1), latency.max);
+                          milliseconds_in(traffic.latency_sum) / std::max<std::int64_t>(traffic.responded, 1), latency.max);
     }
     text += ")\n";
   }
@@ -63,7 +63,7 @@ std::string summary(const Service& service, const std::string& clients) {
 std::string monitor_lines(const Service& service) {
   std::string text = fmt::format("zk_version\t{}\nzk_server_state\t{}\nzk_avg_latency\t{}\n", version_of(service),
                                  mode_of(service), Latency(service.traffic).mean);
-  for (const Figure& figure : figures_of(service)) text += fmt::format("zk_{}\t{}\n", figure.name, figure.value);
+  for (const Metric& metric : metrics_of(service)) text += fmt::format("zk_{}\t{}\n", metric.name, metric.value);
   return text;
 }
 
@@ -117,7 +117,7 @@ bool is_allowed(std::string_view word, const ServerConfig& config) {
 
 }  // namespace
 
-std::optional<std::string> answer_four_letter_word(std::int32_t first, const Service& service) {
+std::optional<std::string> respond_to_four_letter_word(std::int32_t first, const Service& service) {
   std::array<std::uint8_t, sizeof first> letters{};
   store_be(letters.data(), first);
   const std::string_view word = as_text(letters);

@@ -13,6 +13,6 @@ class Service;
 
 /// `first` holds the first four bytes of a connection. Returns nullopt if they are not one of
 /// ZooKeeper's four-letter words.
-std::optional<std::string> answer_four_letter_word(std::int32_t first, const Service& service);
+std::optional<std::string> respond_to_four_letter_word(std::int32_t first, const Service& service);
 
 }  // namespace faultline::zookeeper

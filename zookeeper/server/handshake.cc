@@ -74,7 +74,7 @@ Result<> Connection::open_session(std::int32_t timeout_ms) {
     service_.env.trace.emit(too_many_sessions, {{"peer", peer().host}, {"maxSessions", service_.config.sessions_max}});
     return Error(Errc::resource_exhausted, "too many sessions");
   }
-  TRY(pass_through_log({.kind = Command::Kind::open, .timeout_ms = timeout_ms, .password = service_.draw_password()}));
+  TRY(pass_through_log({.kind = Command::Kind::open, .timeout_ms = timeout_ms, .password = service_.sample_password()}));
   return {};
 }
 

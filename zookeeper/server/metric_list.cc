@@ -22,20 +22,20 @@ std::size_t outstanding_of(const Service& service) {
   return count;
 }
 
-std::vector<Figure> figures_of(const Service& service) {
+std::vector<Metric> metrics_of(const Service& service) {
   const State& state = service.replica.state();
   const raft::Core& core = service.replica.core();
   const Traffic& traffic = service.traffic;
   std::size_t ephemerals = 0;
   for (const auto& [session, paths] : state.tree.ephemerals()) ephemerals += paths.size();
 
-  std::vector<Figure> figures;
+  std::vector<Metric> metrics;
   const auto add = [&](std::string_view name, auto value, std::string_view help) {
-    figures.push_back({name, static_cast<std::int64_t>(value), help});
+    metrics.push_back({name, static_cast<std::int64_t>(value), help});
   };
 
   add("max_latency", traffic.latency_max / 1ms, "Milliseconds of the slowest request since the start.");
-  add("min_latency", traffic.answered == 0 ? 0 : traffic.latency_min / 1ms,
+  add("min_latency", traffic.responded == 0 ? 0 : traffic.latency_min / 1ms,
       "Milliseconds of the fastest request since the start.");
   add("packets_received", traffic.received, "Frames from clients since the start.");
   add("packets_sent", traffic.sent, "Frames to clients since the start.");
@@ -48,11 +48,11 @@ std::vector<Figure> figures_of(const Service& service) {
   add("global_sessions", state.sessions.size(), "Sessions of the ensemble.");
 
   const auto* const leader = std::get_if<raft::Leader>(&core.role());
-  if (leader == nullptr || service.config.members.empty()) return figures;
+  if (leader == nullptr || service.config.members.empty()) return metrics;
   std::array<std::size_t, 2> synced{};  // The numbers of synced observers and synced voters.
   for (const auto& [key, peer] : leader->peers) {
-    const bool answers = service.now() < after(peer.heard, core.config().election_timeout);
-    if (answers && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];
+    const bool responses = service.now() < after(peer.heard, core.config().election_timeout);
+    if (responses && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];
   }
 
   add("learners", synced[0] + synced[1], "Followers and observers that keep up.");
@@ -61,7 +61,7 @@ std::vector<Figure> figures_of(const Service& service) {
   add("synced_observers", synced[0], "Observers that keep up.");
   add("quorum_size", core.voters().size(), "Voters of the ensemble.");
   add("pending_syncs", 0, "Always 0: the leader keeps no queue of sync requests.");
-  return figures;
+  return metrics;
 }
 
 }  // namespace faultline::zookeeper

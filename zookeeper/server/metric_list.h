@@ -10,7 +10,7 @@ namespace faultline::zookeeper {
 
 class Service;
 
-struct Figure {
+struct Metric {
   std::string_view name;
   std::int64_t value = 0;
   std::string_view help;
@@ -18,7 +18,7 @@ struct Figure {
 
 /// Returns the integer metrics, in the order of `mntr`. Only the leader of an ensemble has the
 /// metrics about followers.
-std::vector<Figure> figures_of(const Service& service);
+std::vector<Metric> metrics_of(const Service& service);
 
 /// Returns "standalone", "leader", "follower" or "observer".
 std::string_view mode_of(const Service& service);

@@ -16,9 +16,9 @@ namespace {
 constexpr std::size_t small_batch_bytes = 512;
 constexpr std::size_t event_piece_bytes = 64 << 10;
 
-void count_answer(Traffic& traffic, Duration latency) {
+void count_response(Traffic& traffic, Duration latency) {
   ++traffic.sent;
-  ++traffic.answered;
+  ++traffic.responded;
   traffic.latency_min = std::min(traffic.latency_min, latency);
   traffic.latency_max = std::max(traffic.latency_max, latency);
   traffic.latency_sum += latency;
@@ -78,8 +78,8 @@ ResponseHeader Connection::header_for(const Queued& queued, const Reply& reply, 
 
 void Connection::finish_response(const Queued& queued) {
   const Duration latency = service_.now() - queued.arrived;
-  count_answer(traffic_, latency);
-  count_answer(service_.traffic, latency);
+  count_response(traffic_, latency);
+  count_response(service_.traffic, latency);
   output_grew();
 }
 

@@ -112,23 +112,23 @@ Result<Standing> PeerPort::ask(std::int32_t id, const Endpoint& address) {
 }
 
 std::map<std::int32_t, Standing> PeerPort::ask_participants() {
-  std::map<std::int32_t, Standing> answers;
+  std::map<std::int32_t, Standing> responses;
   TaskGroup asking(env_.tasks);
   for (const auto& entry : config_.members) {
     if (entry.first == config_.id || entry.second.is_observer) continue;
     asking.spawn("inquiry", [&] {
-      const Result<Standing> answer = ask(entry.first, entry.second.address);
-      if (answer) answers[entry.first] = *answer;
-      if (answer && answer->phase == Standing::Phase::running) asking.cancel();
+      const Result<Standing> response = ask(entry.first, entry.second.address);
+      if (response) responses[entry.first] = *response;
+      if (response && response->phase == Standing::Phase::running) asking.cancel();
     });
   }
   asking.join();
-  return answers;
+  return responses;
 }
 
 Result<> PeerPort::check_for_other_ensemble() {
-  for (const auto& [id, answer] : ask_participants()) {
-    if (!answer.is_founder) continue;
+  for (const auto& [id, response] : ask_participants()) {
+    if (!response.is_founder) continue;
     return Error(Errc::invalid_argument,
                  fmt::format("server {} has founded another ensemble, without the data of this server. Stop the other servers, "
                              "empty their data directories, and start this one first",
@@ -145,9 +145,9 @@ Result<Identity> PeerPort::found_or_join() {
   Time found_at = no_deadline;  // The time at which to found the ensemble without the silent participants.
   bool has_heard_of_import = false;
   for (;;) {
-    const std::map<std::int32_t, Standing> answers = ask_participants();
-    Founding how = decide_founding(config_.members, config_.id, import.zxid, answers);
-    for (const auto& [id, answer] : answers) has_heard_of_import = has_heard_of_import || answer.imported >= 0;
+    const std::map<std::int32_t, Standing> responses = ask_participants();
+    Founding how = decide_founding(config_.members, config_.id, import.zxid, responses);
+    for (const auto& [id, response] : responses) has_heard_of_import = has_heard_of_import || response.imported >= 0;
     const bool may_go_without = how == Founding::found_soon && !has_heard_of_import;
     found_at = may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
     if (how == Founding::found_soon) how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
@@ -160,8 +160,8 @@ Result<Identity> PeerPort::found_or_join() {
 
     if (how != Founding::wait) {
       before_attach_.phase = Standing::Phase::starting;
-      for (const auto& [id, answer] : answers) {
-        if (answer.phase == Standing::Phase::running) import.zxid = answer.imported;
+      for (const auto& [id, response] : responses) {
+        if (response.phase == Standing::Phase::running) import.zxid = response.imported;
       }
       env_.trace.emit(directory_formatted, {{"as", how == Founding::join ? "a server that joins" : "a first voter"}});
       return format_directory(env_, config_, how, import);
@@ -169,7 +169,7 @@ Result<Identity> PeerPort::found_or_join() {
 
     if (env_.clock.now() >= warn_at) {
       warn_at = after(env_.clock.now(), 30 * config_.tick());
-      env_.trace.emit(waits_for_servers, {{"answered", answers.size()},
+      env_.trace.emit(waits_for_servers, {{"answered", responses.size()},
                                           {"participants", count_participants(config_.members)},
                                           {"effect", "a new ensemble needs a majority of its servers, and all after an import"}});
     }

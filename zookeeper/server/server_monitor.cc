@@ -54,10 +54,10 @@ void ServerMonitor::write_metrics(monitor::MetricsPage& page, const Service& ser
     page.gauge("faultline_disk_total_bytes", "Size of the volume of a data directory.").add(space->total_bytes, labels);
   }
 
-  for (const Figure& figure : figures_of(service)) page.gauge(figure.name, figure.help).add(figure.value);
+  for (const Metric& metric : metrics_of(service)) page.gauge(metric.name, metric.help).add(metric.value);
   const std::chrono::duration<double, std::milli> latency_sum = service.traffic.latency_sum;
   page.gauge("avg_latency", "Mean milliseconds of a request since the start.")
-      .add(latency_sum.count() / static_cast<double>(std::max<std::int64_t>(service.traffic.answered, 1)));
+      .add(latency_sum.count() / static_cast<double>(std::max<std::int64_t>(service.traffic.responded, 1)));
   page.gauge("uptime", "Milliseconds since the start.").add((service.now() - began_) / 1ms);
 
   const raft::Core& core = service.replica.core();

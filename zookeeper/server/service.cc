@@ -121,7 +121,7 @@ Connection* Service::connection_of(SessionId session) const {
 
 // Passwords do not come from the node's random streams. Those streams are designed for replay, and
 // their output would reveal their seed.
-std::string Service::draw_password() {
+std::string Service::sample_password() {
   hmac_sha256_ctx context{};
   hmac_sha256_set_key(&context, config.password_secret.size(), config.password_secret.data());
   std::array<std::uint8_t, sizeof last_ticket_> number{};

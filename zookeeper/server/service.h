@@ -62,7 +62,7 @@ class Service {
   std::uint64_t issue_ticket(std::uint64_t id);
   /// From now on, connection `id` receives the outcomes of the session's writes.
   void bind(SessionId session, std::uint64_t id);
-  std::string draw_password();
+  std::string sample_password();
 
  private:
   void accept(std::unique_ptr<Stream> stream, const tls::Context* tls, TaskGroup& tasks);

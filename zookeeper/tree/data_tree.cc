@@ -77,18 +77,18 @@ std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Zno
   const KeyView key = key_of(path);
   // A snapshot is loaded in the order of the map.
   const bool is_last = nodes_.empty() || Order()(nodes_.rbegin()->first, key);
-  auto place = is_last ? nodes_.end() : nodes_.lower_bound(key);
-  const bool exists = place != nodes_.end() && place->first.path == path;
-  if (walk_) keep_old_value(key, exists ? &place->second : nullptr);
+  auto position = is_last ? nodes_.end() : nodes_.lower_bound(key);
+  const bool exists = position != nodes_.end() && position->first.path == path;
+  if (walk_) keep_old_value(key, exists ? &position->second : nullptr);
   if (exists != node.has_value()) add_to_journal(key, exists);
   if (!exists) {
-    if (node) index(*nodes_.emplace_hint(place, Key{key.depth, std::string(path)}, *std::move(node)));
+    if (node) index(*nodes_.emplace_hint(position, Key{key.depth, std::string(path)}, *std::move(node)));
     return std::nullopt;
   }
-  unindex(*place);
-  if (!node) return std::move(nodes_.extract(place).mapped());
-  std::swap(place->second, *node);
-  index(*place);
+  unindex(*position);
+  if (!node) return std::move(nodes_.extract(position).mapped());
+  std::swap(position->second, *node);
+  index(*position);
   return node;
 }
 

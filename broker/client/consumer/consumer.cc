@@ -28,8 +28,8 @@ Consumer::Consumer(const Env& env, ConsumerConfig config, std::string_view name)
   ENSURE(config_.validate().has_value());
 }
 
-Place Consumer::reset_place() const {
-  return config_.offset_reset == OffsetReset::earliest ? Place::earliest() : Place::latest();
+Position Consumer::reset_position() const {
+  return config_.offset_reset == OffsetReset::earliest ? Position::earliest() : Position::latest();
 }
 
 void Consumer::assign(const std::vector<TopicPartition>& partitions) {
@@ -43,7 +43,7 @@ void Consumer::assign(const std::vector<TopicPartition>& partitions) {
     Partition& fresh = next[name];
     fresh.assignment = ++last_assignment_;
     if (config_.offset_reset != OffsetReset::none) {
-      fresh.place = reset_place();
+      fresh.target = reset_position();
     } else {
       fresh.error = Error(Errc::invalid_argument, to_string(name) + ": no position, and auto.offset.reset is none");
     }
@@ -51,23 +51,23 @@ void Consumer::assign(const std::vector<TopicPartition>& partitions) {
   partitions_ = std::move(next);
 }
 
-void Consumer::seek(const TopicPartition& name, Place place) {
+void Consumer::seek(const TopicPartition& name, Position target) {
   const auto found = partitions_.find(name);
   ENSURE(found != partitions_.end());
   Partition& partition = found->second;
   partition = Partition{};
   partition.assignment = ++last_assignment_;
-  if (place.kind == Place::Kind::offset) {
-    partition.position = place.value;
+  if (target.kind == Position::Kind::offset) {
+    partition.position = target.value;
   } else {
-    partition.place = place;
+    partition.target = target;
   }
 }
 
 std::optional<std::int64_t> Consumer::position(const TopicPartition& name) const {
   const auto found = partitions_.find(name);
   ENSURE(found != partitions_.end());
-  if (found->second.place.has_value() || found->second.position < 0) return std::nullopt;
+  if (found->second.target.has_value() || found->second.position < 0) return std::nullopt;
   return found->second.position;
 }
 
@@ -120,7 +120,7 @@ Polled Consumer::take(std::size_t records_max) {
 
     if (partition.error.has_value()) {
       polled.errors.push_back(
-          {name, partition.place.has_value() ? -1 : partition.position, *std::exchange(partition.error, std::nullopt)});
+          {name, partition.target.has_value() ? -1 : partition.position, *std::exchange(partition.error, std::nullopt)});
     }
   }
   return polled;

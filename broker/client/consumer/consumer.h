@@ -29,16 +29,16 @@
 namespace faultline::client {
 
 /// A position in a partition, as the user gives it.
-struct Place {
+struct Position {
   enum class Kind : std::uint8_t { offset, time, earliest, latest };
   Kind kind = Kind::latest;
   std::int64_t value = 0;  // An offset, or a Unix time in milliseconds.
 
-  static Place offset(std::int64_t offset) { return {Kind::offset, offset}; }
+  static Position offset(std::int64_t offset) { return {Kind::offset, offset}; }
   /// The first record at or after the timestamp, or the end if there is none.
-  static Place time(std::int64_t timestamp_ms) { return {Kind::time, timestamp_ms}; }
-  static Place earliest() { return {Kind::earliest, 0}; }
-  static Place latest() { return {Kind::latest, 0}; }
+  static Position time(std::int64_t timestamp_ms) { return {Kind::time, timestamp_ms}; }
+  static Position earliest() { return {Kind::earliest, 0}; }
+  static Position latest() { return {Kind::latest, 0}; }
 };
 
 struct PartitionError {
@@ -65,8 +65,8 @@ class Consumer {
   /// Reads exactly these partitions from now on. Partitions that were assigned before keep their position, new ones begin where
   /// offset_reset says unless seek() is called.
   void assign(const std::vector<TopicPartition>& partitions);
-  /// Continues at `place`, and drops records that were fetched ahead. Requires: the partition is assigned.
-  void seek(const TopicPartition& partition, Place place);
+  /// Continues at `target`, and drops records that were fetched ahead. Requires: the partition is assigned.
+  void seek(const TopicPartition& partition, Position target);
 
   /// Returns records as soon as there are any. Suspends for at most `wait_max`, and returns no
   /// records after that time.
@@ -78,11 +78,11 @@ class Consumer {
     arrived_.notify_all();
   }
 
-  /// Returns the next offset that poll() will hand out, or nothing while the partition's Place is
+  /// Returns the next offset that poll() will hand out, or nothing while the partition's Position is
   /// not yet resolved to an offset.
   /// Requires: the partition is assigned.
   std::optional<std::int64_t> position(const TopicPartition& partition) const;
-  /// Resolves every Place to an offset now. Suspends. Errors: the error of the first partition that
+  /// Resolves every Position to an offset now. Suspends. Errors: the error of the first partition that
   /// fails; timed_out; cancelled.
   ClientResult<> resolve_positions(Time deadline);
   /// Returns the high watermark from the last fetch response, if there is one. With read_committed,
@@ -107,15 +107,15 @@ class Consumer {
 
  private:
   struct Partition {
-    std::optional<Place> place;  // A requested position that is not yet resolved to an offset.
-    /// The position is valid once `place` is empty. If offset_reset is none, the position is -1
+    std::optional<Position> target;  // A requested position that is not yet resolved to an offset.
+    /// The position is valid once `target` is empty. If offset_reset is none, the position is -1
     /// until seek() is called.
     std::int64_t position = -1;
     /// the epoch of the record before the position; -1 if none has been read
     std::int32_t last_epoch = -1;
     std::int32_t leader_epoch = -1;  // The leader epoch of the last successful fetch.
     std::uint64_t assignment = 0;  // A number that changes with each seek, so that responses to older requests can be dropped.
-    bool preparing = false;  // Whether a fiber is looking for the leader or resolving `place`.
+    bool preparing = false;  // Whether a fiber is looking for the leader or resolving `target`.
     FetchedBatches fetched;
     Uuid topic_id;  // The topic id of the fetched batches.
     std::int64_t end = -1;
@@ -140,14 +140,14 @@ class Consumer {
   };
 
   Polled take(std::size_t records_max);
-  Place reset_place() const;
+  Position reset_position() const;
   Partition* still_asked(const TopicPartition& partition, std::uint64_t assignment);
   void fail(Partition& partition, const TopicPartition& name, ClientError error);
 
   // consumer_fetch.cc
   Time start_fetches();
   void prepare(const TopicPartition& partition, std::uint64_t assignment);
-  ClientResult<std::int64_t> resolve(const TopicPartition& partition, Place place, Time deadline);
+  ClientResult<std::int64_t> resolve(const TopicPartition& partition, Position target, Time deadline);
   void fetch(std::int32_t broker, const std::vector<Asked>& asked);
   void accept(std::int32_t broker, const Asked& asked, const protocol::FetchResponse::Topic::Partition& said);
   void accept_divergence(Partition& partition, const TopicPartition& name,

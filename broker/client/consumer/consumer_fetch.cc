@@ -31,7 +31,7 @@ Time Consumer::start_fetches() {
   std::map<std::int32_t, std::vector<Asked>> by_broker;
   std::set<std::int32_t> has_leftovers;  // The brokers with fetched records that poll() has not returned yet. The next fetch from such a broker waits until poll() has returned them all.
   for (auto& [name, partition] : partitions_) {
-    const bool is_placed = partition.place.has_value() || partition.position >= 0;
+    const bool is_placed = partition.target.has_value() || partition.position >= 0;
     if (!is_placed || partition.preparing || partition.error.has_value()) continue;
     if (partition.not_before > now) {
       next = std::min(next, partition.not_before);
@@ -50,7 +50,7 @@ Time Consumer::start_fetches() {
     const std::int32_t broker = partition.near_until > now ? partition.near : leader.value_or(Leader()).broker;
     if (leader.has_value() && !partition.fetched.empty()) {
       has_leftovers.insert(broker);
-    } else if (leader.has_value() && !partition.place.has_value()) {
+    } else if (leader.has_value() && !partition.target.has_value()) {
       if (fetching_.contains(broker)) continue;
       by_broker[broker].push_back(
           {name, partition.assignment, partition.position, partition.last_epoch, *leader, partition.far_until > now});
@@ -81,13 +81,13 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
 
   const Time deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
   std::optional<ClientError> error;
-  if (partition->place.has_value()) {
-    const ClientResult<std::int64_t> offset = resolve(name, *partition->place, deadline);
+  if (partition->target.has_value()) {
+    const ClientResult<std::int64_t> offset = resolve(name, *partition->target, deadline);
     partition = still_asked(name, assignment);
     if (partition == nullptr) return;
     if (offset) {
       partition->position = *offset;
-      partition->place.reset();
+      partition->target.reset();
     } else {
       error = offset.error();
     }
@@ -103,37 +103,37 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   arrived_.notify_all();
 }
 
-ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Place place, Time deadline) {
+ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Position target, Time deadline) {
   const auto ask = [&](std::int64_t what) -> ClientResult<std::int64_t> {
     auto found = TRY(list_offsets(cluster_, {{name, what}}, config_.isolation, deadline));
     const ClientResult<FoundOffset>& response = found.at(name);
     if (!response) return response.error();
     return response->offset;
   };
-  switch (place.kind) {
-    case Place::Kind::offset: return place.value;
-    case Place::Kind::earliest: return ask(earliest_offset);
-    case Place::Kind::latest: return ask(latest_offset);
-    case Place::Kind::time: break;
+  switch (target.kind) {
+    case Position::Kind::offset: return target.value;
+    case Position::Kind::earliest: return ask(earliest_offset);
+    case Position::Kind::latest: return ask(latest_offset);
+    case Position::Kind::time: break;
   }
-  const std::int64_t offset = TRY(ask(place.value));
+  const std::int64_t offset = TRY(ask(target.value));
   return offset >= 0 ? offset : ask(latest_offset);
 }
 
 ClientResult<> Consumer::resolve_positions(Time deadline) {
   std::vector<std::pair<TopicPartition, std::uint64_t>> unresolved;
   for (const auto& [name, partition] : partitions_) {
-    if (partition.place.has_value()) unresolved.emplace_back(name, partition.assignment);
+    if (partition.target.has_value()) unresolved.emplace_back(name, partition.assignment);
   }
   for (const auto& [name, assignment] : unresolved) {
     Partition* partition = still_asked(name, assignment);
-    if (partition == nullptr || !partition->place.has_value()) continue;
+    if (partition == nullptr || !partition->target.has_value()) continue;
     if (partition->error.has_value()) return *partition->error;
-    const std::int64_t offset = TRY(resolve(name, *partition->place, deadline));
+    const std::int64_t offset = TRY(resolve(name, *partition->target, deadline));
     partition = still_asked(name, assignment);
-    if (partition == nullptr || !partition->place.has_value()) continue;
+    if (partition == nullptr || !partition->target.has_value()) continue;
     partition->position = offset;
-    partition->place.reset();
+    partition->target.reset();
   }
   return {};
 }
@@ -187,7 +187,7 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
 
 void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchResponse::Topic::Partition& said) {
   Partition* partition = still_asked(asked.partition, asked.assignment);
-  if (partition == nullptr || partition->place.has_value() || partition->position != asked.position) return;
+  if (partition == nullptr || partition->target.has_value() || partition->position != asked.position) return;
 
   if (said.error_code != ErrorCode::none && broker != asked.leader.broker) {
     // After any error of a follower, such as an offset that it does not have, the consumer asks the leader.
@@ -209,7 +209,7 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
 
   if (said.error_code == ErrorCode::offset_out_of_range && config_.offset_reset != OffsetReset::none) {
     trace_.emit(reset_point, {{"partition", to_string(asked.partition)}, {"position", asked.position}});
-    partition->place = reset_place();
+    partition->target = reset_position();
     partition->last_epoch = -1;
     return;
   }

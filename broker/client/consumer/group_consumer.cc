@@ -104,10 +104,10 @@ ClientResult<> GroupConsumer::place_new_partitions() {
   if (placed_.size() == owned().size()) return {};
   PartitionSet fresh;
   std::ranges::set_difference(owned(), placed_, std::inserter(fresh, fresh.end()));
-  const Places places = TRY(hooks_.find_places(fresh));
+  const Positions positions = TRY(hooks_.find_positions(fresh));
   placed_ = owned();
   consumer_.assign({placed_.begin(), placed_.end()});
-  for (const auto& [partition, place] : places) consumer_.seek(partition, place);
+  for (const auto& [partition, position] : positions) consumer_.seek(partition, position);
   return {};
 }
 

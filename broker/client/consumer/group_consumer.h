@@ -15,13 +15,13 @@
 
 namespace faultline::client {
 
-using Places = std::map<TopicPartition, Place>;
+using Positions = std::map<TopicPartition, Position>;
 
 struct GroupHooks {
   /// Returns where to begin in each newly assigned partition, usually at
   /// GroupConsumer::committed(). May suspend. After a transient error, the next poll() calls it
   /// again.
-  std::function<ClientResult<Places>(const PartitionSet&)> find_places;
+  std::function<ClientResult<Positions>(const PartitionSet&)> find_positions;
   /// Partitions are about to go to other members: the last moment to commit their positions. May suspend. It is not called if the
   /// group has already moved on without this member.
   std::function<void()> before_revoking;
@@ -50,7 +50,7 @@ class GroupConsumer {
   bool is_joined() const { return membership_.is_joined && membership_.settled; }
   /// Returns the positions of the owned partitions, where they are known.
   Offsets positions() const;
-  /// Forgets all positions, so that the next poll() calls `find_places` again. Use it after a
+  /// Forgets all positions, so that the next poll() calls `find_positions` again. Use it after a
   /// transaction was aborted.
   void rewind();
   /// Returns the underlying consumer, for seeks and for the end offsets of partitions.

@@ -62,7 +62,7 @@ class HeartbeatingMember {
       request.subscribed_topic_regex = config_.pattern;
       request.server_assignor = config_.assignor;
     }
-    if (reported_ == held_ && !owes_report_) return request;
+    if (reported_ == held_ && !must_report_) return request;
     auto& topics = request.topic_partitions.emplace();
     for (const auto& [name, id] : held_) {
       if (topics.empty() || topics.back().topic_id != id.topic_id) topics.push_back({id.topic_id, {}});
@@ -73,7 +73,7 @@ class HeartbeatingMember {
 
   ClientResult<> accept(const ConsumerGroupHeartbeatResponse& response) {
     reported_ = held_;
-    owes_report_ = response.assignment.has_value();
+    must_report_ = response.assignment.has_value();
     next_heartbeat_ = parts_.within(std::chrono::milliseconds(std::max(response.heartbeat_interval_ms, 1)));
     epoch_ = member_.identity.generation = response.member_epoch;
     if (response.member_id.has_value()) member_.identity.member_id = *response.member_id;
@@ -119,7 +119,7 @@ class HeartbeatingMember {
   std::set<TopicIdPartition> target_;  // The partitions that the coordinator has assigned.
   Held held_;  // The partitions that the user owns or may take at any moment.
   std::optional<Held> reported_;  // The partitions last reported to the coordinator. This has no value after a failed heartbeat.
-  bool owes_report_ = false;  // Whether a report is pending. The coordinator may be waiting for a partition that the user never took.
+  bool must_report_ = false;  // Whether a report is pending. The coordinator may be waiting for a partition that the user never took.
   std::map<Uuid, std::string> names_;
   Time next_heartbeat_{};
 };

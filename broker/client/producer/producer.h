@@ -87,7 +87,7 @@ class Producer {
     bool in_flight = false;
     Leader sent_to;  // The leader to which the batch was last sent.
     std::optional<BatchNumber> number;  // The batch gets its number when it is sent.
-    std::uint64_t place = 0;  // The batch's position among the queue's numbered batches.
+    std::uint64_t position = 0;  // The batch's position among the queue's numbered batches.
     /// made for the first attempt, and reused for retries under the same number
     std::optional<Slice> encoded;
     std::uint32_t attempts = 0;

@@ -26,7 +26,7 @@ bool Producer::can_number(Queue& queue) {
 void Producer::number(Queue& queue, Batch& batch) const {
   if (batch.number.has_value() && (batch.maybe_appended || batch.number->same_epoch(*queue.numbering))) return;
   batch.number = *queue.numbering;
-  batch.place = queue.numbered++;
+  batch.position = queue.numbered++;
   batch.encoded.reset();
   queue.numbering->base_sequence = sequence_after(queue.numbering->base_sequence, batch.records.size());
 }
@@ -107,7 +107,7 @@ void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientE
   if (transaction_.has_value()) return transaction_->fail(error);
   if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
-  const bool was_last = batch.place + 1 == queue.numbered;
+  const bool was_last = batch.position + 1 == queue.numbered;
   if (error.definite && !fenced && was_last) {
     queue.numbering->base_sequence = batch.number->base_sequence;
   } else {

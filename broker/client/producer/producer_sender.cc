@@ -134,7 +134,7 @@ bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& 
   if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value()) return false;
   const Batch& oldest = *queue.batches.front();
   const bool known = queue.known_by == leader && clock_.now() < after(queue.known_at, brokers_remember_for);
-  if (!known || queue.numbered - oldest.place >= batches_known_again) return false;
+  if (!known || queue.numbered - oldest.position >= batches_known_again) return false;
   return std::ranges::all_of(queue.batches, [&](const auto& other) {
     return !other->in_flight || (other->number->same_epoch(*queue.numbering) && other->sent_to == leader);
   });
@@ -205,11 +205,11 @@ void Producer::send_request(const Request& request) {
     if (!sent) error = std::move(sent).error();
   } else {
     const protocol::Version version = transaction_ ? transaction_->produce_version_max : protocol::last_produce_version_by_name;
-    ClientResult<protocol::ProduceResponse> answered = cluster_.call(request.broker, message, {deadline, version});
-    if (answered) {
-      response = *std::move(answered);
+    ClientResult<protocol::ProduceResponse> responded = cluster_.call(request.broker, message, {deadline, version});
+    if (responded) {
+      response = *std::move(responded);
     } else {
-      error = std::move(answered).error();
+      error = std::move(responded).error();
     }
   }
 
@@ -270,8 +270,8 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   if (gives_up) return finish(queue, batch, std::move(error).indefinite_if(batch.maybe_appended));
 
   if (config_.cluster.like_java && !config_.idempotent()) {
-    const auto place = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
-    std::rotate(queue.batches.begin(), place, place + 1);
+    const auto iterator = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
+    std::rotate(queue.batches.begin(), iterator, iterator + 1);
   }
   // Only the first batch needs a delay: the later batches wait for it anyway.
   if (&batch == queue.batches.front().get()) batch.not_before = again;
@@ -292,10 +292,10 @@ void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
 }
 
 void Producer::finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> result) {
-  const auto place = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
-  ENSURE(place != queue.batches.end());
-  const std::shared_ptr<Batch> kept = std::move(*place);
-  queue.batches.erase(place);
+  const auto iterator = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
+  ENSURE(iterator != queue.batches.end());
+  const std::shared_ptr<Batch> kept = std::move(*iterator);
+  queue.batches.erase(iterator);
   if (!result) numbers_left_over(queue, batch, result.error());
   batch.outcome->result = std::move(result);
   batch.outcome->done.set();

@@ -139,11 +139,11 @@ Outcome<> ControllerService::wait_committed(const raft::Position& position, Time
 }
 
 Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
-  const raft::Position judged_by = last_decided_;
+  const raft::Position checked_by = last_decided_;
   const std::optional<raft::Position> position = propose_decided();
   if (!position) return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
   // A decision needs no separate confirmation, because committing it already takes a majority.
-  const bool decided_nothing = *position == judged_by;
+  const bool decided_nothing = *position == checked_by;
   if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
   return wait_committed(*position, deadline);
 }

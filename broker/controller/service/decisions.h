@@ -24,12 +24,12 @@ auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
 }
 
 /// Copies the error of `outcome`, if any, into a response or a part of a response.
-template <class Place, class T>
-void set_outcome(Place& place, const Outcome<T>& outcome) {
+template <class Target, class T>
+void set_outcome(Target& target, const Outcome<T>& outcome) {
   if (outcome.has_value()) return;
-  place.error_code = outcome.error().code;
-  if constexpr (requires { place.error_message; }) {
-    if (!outcome.error().message.empty()) place.error_message = outcome.error().message;
+  target.error_code = outcome.error().code;
+  if constexpr (requires { target.error_message; }) {
+    if (!outcome.error().message.empty()) target.error_message = outcome.error().message;
   }
 }
 

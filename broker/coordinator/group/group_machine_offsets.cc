@@ -159,7 +159,7 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
 
   if (request.topics) {
     // A partition that the request names twice is returned once, because its metadata can be much larger than the request.
-    std::set<std::pair<std::string_view, std::int32_t>> answered;
+    std::set<std::pair<std::string_view, std::int32_t>> responded;
     for (const auto& wanted : *request.topics) {
       response.topics.push_back({wanted.name, {}, wanted.topic_id});
       const std::string* name = name_in(step.image, wanted);
@@ -173,7 +173,7 @@ protocol::OffsetFetchResponse::Group GroupMachine::fetch(const Step& step, const
       for (const std::int32_t index : wanted.partition_indexes) {
         partition.partition = index;
         const Offsets::Entry* entry = group == nullptr ? nullptr : group->offsets.find(partition);
-        if (entry == nullptr || answered.emplace(*name, index).second)
+        if (entry == nullptr || responded.emplace(*name, index).second)
           response.topics.back().partitions.push_back(fetched(partition, entry, step.image, require_stable));
       }
     }

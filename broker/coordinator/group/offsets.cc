@@ -16,8 +16,8 @@ auto pending_of(auto& entry, std::int64_t producer_id) {
 }  // namespace
 
 std::size_t Offsets::bytes_of(const TopicPartition& partition, const OffsetValue& value, std::int64_t producer_id) const {
-  const std::size_t place = 224 + partition.topic.size();
-  return (producer_id == no_transaction ? place : 2 * place) + group_id_bytes_ + value.metadata.size();
+  const std::size_t index = 224 + partition.topic.size();
+  return (producer_id == no_transaction ? index : 2 * index) + group_id_bytes_ + value.metadata.size();
 }
 
 std::size_t Offsets::bytes_replaced(const TopicPartition& partition, std::int64_t producer_id) const {

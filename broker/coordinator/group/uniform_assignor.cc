@@ -45,7 +45,7 @@ class UniformAssignor {
   /// A partition that a member could give away, identified by its index in the member's share.
   struct Offer {
     std::uint32_t member = 0;
-    std::size_t place = 0;
+    std::size_t position = 0;
   };
   /// With unfavourable subscriptions, finding the best balance takes seconds. So the work is limited, and the next assignment
   /// continues from this result.
@@ -150,15 +150,15 @@ class UniformAssignor {
   /// `member`.
   std::optional<std::uint32_t> offer_share(std::uint32_t member, std::size_t most) {
     const Share& share = shares_[member];
-    for (std::size_t place = share.size(); place-- > 0; ++steps_) {
-      const std::uint32_t topic = share[place].topic;
+    for (std::size_t index = share.size(); index-- > 0; ++steps_) {
+      const std::uint32_t topic = share[index].topic;
       if (std::exchange(topic_seen_[topic], search_) == search_) continue;
       steps_ += subscriptions_of_[topic].size();
       Rank best = UINT64_MAX;
       for (const std::uint32_t subscription : subscriptions_of_[topic]) {
         if (subscription_seen_[subscription] >= search_) continue;
         subscription_seen_[subscription] = search_;
-        reached_by_[subscription] = {member, place};
+        reached_by_[subscription] = {member, index};
         reached_.push_back(subscription);
         best = std::min(best, lightest_[subscription]);
       }
@@ -177,7 +177,7 @@ class UniformAssignor {
       const Offer offer = reached_by_[subscription_of(to)];
       Share& share = shares_[offer.member];
       // The partitions that found no taker go to the front, where the next search looks last.
-      std::rotate(share.begin(), share.begin() + static_cast<std::ptrdiff_t>(offer.place) + 1, share.end());
+      std::rotate(share.begin(), share.begin() + static_cast<std::ptrdiff_t>(offer.position) + 1, share.end());
       shares_[to].push_back(share.back());
       share.pop_back();
       to = offer.member;

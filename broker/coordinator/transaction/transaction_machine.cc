@@ -71,10 +71,10 @@ void TransactionMachine::track(const Entries::value_type& item, bool present) {
 }
 
 void TransactionMachine::put(const std::string& id, Entry entry) {
-  const auto [place, fresh] = entries_.try_emplace(id);
-  if (!fresh) track(*place, false);
-  place->second = std::move(entry);
-  track(*place, true);
+  const auto [iterator, fresh] = entries_.try_emplace(id);
+  if (!fresh) track(*iterator, false);
+  iterator->second = std::move(entry);
+  track(*iterator, true);
 }
 
 void TransactionMachine::erase(const std::string& id) {

@@ -37,48 +37,48 @@ bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_b
   return saved ? *saved == header.leader_epoch : !(known_ && known_->rules_out(header));
 }
 
-Result<SegmentSurvey> DamagedLog::survey(std::int64_t offset) const {
+Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
   const auto next = std::ranges::upper_bound(files_.segments, offset, {}, &SegmentName::base_offset);
   const std::int64_t next_segment = next == files_.segments.end() ? no_next_segment : next->base_offset;
-  SegmentSurvey survey;
-  survey.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
-  survey.end = survey.file.base_offset;
+  SegmentInspection inspection;
+  inspection.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
+  inspection.end = inspection.file.base_offset;
 
   const std::unique_ptr<ZeroFillingFile> file =
-      TRY(ZeroFillingFile::open(disk_, path_of(survey.file.text()), timeout_.deadline()));
-  BatchWalker walker(*file, timeout_, 0, survey.file.bytes);
-  while (survey.end < next_segment) {
-    walker.seek(survey.end_position);
+      TRY(ZeroFillingFile::open(disk_, path_of(inspection.file.text()), timeout_.deadline()));
+  BatchWalker walker(*file, timeout_, 0, inspection.file.bytes);
+  while (inspection.end < next_segment) {
+    walker.seek(inspection.end_position);
     const Result<std::optional<BatchHeader>> header = walker.next(BatchWalker::Depth::checksums);
     if (!header && header.error() != Errc::corrupt) return header.error();
-    if (header && *header && (*header)->base_offset == survey.end && has_right_epoch(**header, survey.last_epoch)) {
-      survey.end = (*header)->next_offset();
-      survey.end_position = walker.position();
-      survey.last_epoch = (*header)->leader_epoch;
+    if (header && *header && (*header)->base_offset == inspection.end && has_right_epoch(**header, inspection.last_epoch)) {
+      inspection.end = (*header)->next_offset();
+      inspection.end_position = walker.position();
+      inspection.last_epoch = (*header)->leader_epoch;
       continue;
     }
 
     // As in recovery, anything else is the end of the log, or an interrupted write.
-    const bool has_bytes = survey.end_position < survey.file.bytes;
-    const bool is_damage = std::max(survey.end, files_.checkpoint.log_start) < durable_end() ||
-                           file->filled_end() > survey.end_position ||
-                           (has_bytes && TRY(was_written_whole(*file, timeout_, survey.end_position, survey.file.bytes)));
+    const bool has_bytes = inspection.end_position < inspection.file.bytes;
+    const bool is_damage = std::max(inspection.end, files_.checkpoint.log_start) < durable_end() ||
+                           file->filled_end() > inspection.end_position ||
+                           (has_bytes && TRY(was_written_whole(*file, timeout_, inspection.end_position, inspection.file.bytes)));
     if (!is_damage) break;
 
-    const bool falls = header && *header && (*header)->base_offset == survey.end && (*header)->leader_epoch < survey.last_epoch;
-    if (falls && !files_.epochs.epoch_at(survey.end - 1)) survey.epoch_falls = true;
-    const LogGap& gap = survey.gaps.emplace_back(TRY(gap_behind(survey, *file, next_segment)));
-    survey.end = gap.end;
-    survey.end_position += gap.bytes;
+    const bool falls = header && *header && (*header)->base_offset == inspection.end && (*header)->leader_epoch < inspection.last_epoch;
+    if (falls && !files_.epochs.epoch_at(inspection.end - 1)) inspection.epoch_falls = true;
+    const LogGap& gap = inspection.gaps.emplace_back(TRY(gap_after(inspection, *file, next_segment)));
+    inspection.end = gap.end;
+    inspection.end_position += gap.bytes;
   }
 
-  survey.unreadable = file->filled_end() > 0;
-  return survey;
+  inspection.unreadable = file->filled_end() > 0;
+  return inspection;
 }
 
 /// Returns the gap that begins at the current end of the scan.
-Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const {
-  LogGap gap{.begin = survey.end, .position = survey.end_position, .epoch_before = std::max(survey.last_epoch, 0)};
+Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& file, std::int64_t next_segment) const {
+  LogGap gap{.begin = inspection.end, .position = inspection.end_position, .epoch_before = std::max(inspection.last_epoch, 0)};
   const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
     const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, timeout_.deadline())));
     return header ? std::optional(*header) : std::nullopt;
@@ -90,19 +90,19 @@ Result<LogGap> DamagedLog::gap_behind(const SegmentSurvey& survey, File& file, s
   const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
     const BatchHeader& header = found.header;
     if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max) return false;
-    if (header.next_offset() > next_segment || !has_right_epoch(header, survey.last_epoch)) return false;
+    if (header.next_offset() > next_segment || !has_right_epoch(header, inspection.last_epoch)) return false;
     if (bad && gap.position + bad->bytes == found.position && gap.begin + bad->last_offset_delta + 1 == header.base_offset)
       return true;
     if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))
       if (next->base_offset == header.next_offset()) return true;
-    if (found.position + header.bytes != survey.file.bytes) return false;
+    if (found.position + header.bytes != inspection.file.bytes) return false;
     if (next_segment != no_next_segment) return header.next_offset() == next_segment;
     // After a power loss the known end may be out of date. If the last batch follows a lost write,
     // nothing else could confirm its offset.
     return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
-  const std::optional<FoundBatch> later = TRY(find_later_batch(file, timeout_, gap.position, survey.file.bytes, may_follow));
-  gap.bytes = (later ? later->position : survey.file.bytes) - gap.position;
+  const std::optional<FoundBatch> later = TRY(find_later_batch(file, timeout_, gap.position, inspection.file.bytes, may_follow));
+  gap.bytes = (later ? later->position : inspection.file.bytes) - gap.position;
   gap.end = later ? later->header.base_offset : next_segment;
   if (later) gap.epoch_after = later->header.leader_epoch;
   if (gap.end != no_next_segment) return gap;
@@ -121,16 +121,16 @@ Result<DurableExtent> DamagedLog::extent_of_files() const {
   const std::int64_t start = files_.checkpoint.log_start;
   std::int64_t end = start;
   for (auto segment = files_.segments.rbegin(); segment != files_.segments.rend() && end == start; ++segment) {
-    const SegmentSurvey survey = TRY(all_durable.survey(segment->base_offset));
-    const bool ends_in_gap = !survey.gaps.empty() && survey.gaps.back().end == survey.end;
-    const std::int64_t good_end = ends_in_gap ? survey.gaps.back().begin : survey.end;
+    const SegmentInspection inspection = TRY(all_durable.inspect(segment->base_offset));
+    const bool ends_in_gap = !inspection.gaps.empty() && inspection.gaps.back().end == inspection.end;
+    const std::int64_t good_end = ends_in_gap ? inspection.gaps.back().begin : inspection.end;
     if (good_end > segment->base_offset) end = std::max(start, good_end);
   }
   return DurableExtent{.log_start = start, .end = end, .high_watermark = end};
 }
 
 Result<DurableExtent> DamagedLog::former_extent() const {
-  const SegmentSurvey last = TRY(survey(INT64_MAX));
+  const SegmentInspection last = TRY(inspect(INT64_MAX));
   const std::int64_t start = files_.checkpoint.log_start;
   const std::int64_t end = std::max({last.end, durable_end(), start});
   const std::int32_t seen = std::max(last.last_epoch, known_ ? known_->leader_epoch : -1);

@@ -1,7 +1,7 @@
 // DamagedLog works on the files of a log that cannot be opened because it is damaged. It finds the
 // gaps in a segment, and rewrites the segment with replacement batches in the gaps.
 //
-//   survey()    reads a segment with all checksums. A gap reaches from a bad batch to the next good one
+//   inspect()    reads a segment with all checksums. A gap reaches from a bad batch to the next good one
 //   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over the old one
 //   cut()       ends the log at a gap
 //
@@ -33,7 +33,7 @@ struct LogGap {
   bool ends_log = false;  // True if no valid batch follows. The log may then have extended past `end`.
 };
 
-struct SegmentSurvey {
+struct SegmentInspection {
   LogFiles::SegmentFile file;
   std::vector<LogGap> gaps;
   std::int64_t end = 0;  // The offset after the last batch or gap.
@@ -57,7 +57,7 @@ class DamagedLog {
   /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later records may be committed too.
   std::optional<std::int64_t> noted_high_watermark() const;
   /// Scans the segment that holds `offset`, or that should hold it.
-  Result<SegmentSurvey> survey(std::int64_t offset) const;
+  Result<SegmentInspection> inspect(std::int64_t offset) const;
   /// Where the log ended before it was damaged, as far as that is known. Reads the last segment.
   Result<DurableExtent> former_extent() const;
 
@@ -77,17 +77,17 @@ class DamagedLog {
   Slice fillers(const LogGap& gap, std::int64_t offset) const;
   /// `compacted`: the log may have removed records, which must not come back. So a gap in its middle is only filled with as many
   /// bytes as it had. Errors: as `source`; not_found (the batches have another length).
-  Result<> rewrite(const SegmentSurvey& survey, const Source& source, bool compacted) const;
+  Result<> rewrite(const SegmentInspection& inspection, const Source& source, bool compacted) const;
 
   /// Returns whether the log can be truncated at the segment's first gap and keep the earlier
   /// records.
-  bool can_cut(const SegmentSurvey& survey) const;
+  bool can_cut(const SegmentInspection& inspection) const;
   /// Returns the first offset in the gaps that `source` does not have, or the start of the first
   /// gap if `source` has every offset. Requires: can_cut().
-  Result<std::int64_t> first_lacking(const SegmentSurvey& survey, const Source& source) const;
+  Result<std::int64_t> first_lacking(const SegmentInspection& inspection, const Source& source) const;
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
-  Result<> cut(SegmentSurvey survey, std::int64_t end, const Source& source) const;
+  Result<> cut(SegmentInspection inspection, std::int64_t end, const Source& source) const;
   /// Deletes the records below `offset`, as retention does. Open the log anew afterwards.
   Result<> raise_start(std::int64_t offset) const;
   /// Writes LogFiles::checkpoint, to replace a checkpoint file that is missing or damaged.
@@ -103,7 +103,7 @@ class DamagedLog {
 
   std::int64_t durable_end() const;
   std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
-  Result<LogGap> gap_behind(const SegmentSurvey& survey, File& file, std::int64_t next_segment) const;
+  Result<LogGap> gap_after(const SegmentInspection& inspection, File& file, std::int64_t next_segment) const;
   bool has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const;
   Result<> fill(Draft& draft, const LogGap& gap, const Source& source) const;
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }

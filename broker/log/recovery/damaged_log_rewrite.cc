@@ -132,17 +132,17 @@ Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source)
   return {};
 }
 
-Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, bool compacted) const {
-  const std::string path = path_of(survey.file.text());
+Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& source, bool compacted) const {
+  const std::string path = path_of(inspection.file.text());
   const std::string draft_path = path + std::string(draft_suffix);
   const auto write_draft = [&]() -> Result<> {
     const std::unique_ptr<ZeroFillingFile> old = TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));
     const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
     TRY(file->truncate(0, timeout_.deadline()));
-    Draft draft(*file, timeout_, survey.file.base_offset);
+    Draft draft(*file, timeout_, inspection.file.base_offset);
 
     std::uint64_t position = 0;
-    for (const LogGap& gap : survey.gaps) {
+    for (const LogGap& gap : inspection.gaps) {
       TRY(draft.copy(*old, position, gap.position));
       const std::uint64_t before = draft.bytes();
       TRY(fill(draft, gap, source));
@@ -150,7 +150,7 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
       if (!may_differ && draft.bytes() - before != gap.bytes) return Error(Errc::not_found, "the batches here were compacted");
       position = gap.position + gap.bytes;
     }
-    TRY(draft.copy(*old, position, survey.end_position));
+    TRY(draft.copy(*old, position, inspection.end_position));
 
     TRY(draft.flush());
     return file->sync(timeout_.deadline());
@@ -161,7 +161,7 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
     return written;
   }
 
-  const bool drops_end = survey.end_position < survey.file.bytes || (!survey.gaps.empty() && survey.gaps.back().ends_log);
+  const bool drops_end = inspection.end_position < inspection.file.bytes || (!inspection.gaps.empty() && inspection.gaps.back().ends_log);
   if (drops_end) TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   TRY(disk_.rename(draft_path, path, timeout_.deadline()));
   return disk_.sync_dir(directory_, timeout_.deadline());
@@ -169,13 +169,13 @@ Result<> DamagedLog::rewrite(const SegmentSurvey& survey, const Source& source, 
 
 // A compacted log cannot be truncated, because compaction may have removed records that later
 // records had superseded. A log also must not end with a wrong leader epoch.
-bool DamagedLog::can_cut(const SegmentSurvey& survey) const {
-  return files_.checkpoint_state == LogFiles::Checkpoint::read && !survey.gaps.empty() && !survey.epoch_falls &&
-         survey.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
+bool DamagedLog::can_cut(const SegmentInspection& inspection) const {
+  return files_.checkpoint_state == LogFiles::Checkpoint::read && !inspection.gaps.empty() && !inspection.epoch_falls &&
+         inspection.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
 }
 
-Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, const Source& source) const {
-  for (const LogGap& gap : survey.gaps) {
+Result<std::int64_t> DamagedLog::first_lacking(const SegmentInspection& inspection, const Source& source) const {
+  for (const LogGap& gap : inspection.gaps) {
     for (std::int64_t offset = gap.begin; offset < gap.end;) {
       const Result<Slice> batches = source(gap, offset);
       if (!batches) return batches.error() == Errc::not_found ? Result<std::int64_t>(offset) : batches.error();
@@ -186,11 +186,11 @@ Result<std::int64_t> DamagedLog::first_lacking(const SegmentSurvey& survey, cons
       }
     }
   }
-  return survey.gaps.front().begin;
+  return inspection.gaps.front().begin;
 }
 
 // The checkpoint is lowered first, so that it never claims more records than the log has.
-Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& source) const {
+Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end, const Source& source) const {
   TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   LogCheckpoint lowered = files_.checkpoint;
   lowered.recovery_point = std::min(lowered.recovery_point, end);
@@ -204,17 +204,17 @@ Result<> DamagedLog::cut(SegmentSurvey survey, std::int64_t end, const Source& s
     TRY(disk_.remove(path_of(producer_file), timeout_.deadline()));
   }
 
-  std::erase_if(survey.gaps, [&](const LogGap& gap) { return gap.begin > end; });
-  LogGap& last = survey.gaps.back();
+  std::erase_if(inspection.gaps, [&](const LogGap& gap) { return gap.begin > end; });
+  LogGap& last = inspection.gaps.back();
   last.end = end;
   last.bytes = 0;
   last.ends_log = false;
-  survey.end_position = last.position;
+  inspection.end_position = last.position;
 
-  for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > survey.file.base_offset;
+  for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > inspection.file.base_offset;
        ++later)
     TRY(disk_.remove(path_of(later->text()), timeout_.deadline()));
-  return rewrite(survey, source, false);
+  return rewrite(inspection, source, false);
 }
 
 Result<> DamagedLog::raise_start(std::int64_t offset) const {

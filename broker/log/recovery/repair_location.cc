@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-Result<RepairPlace> repair_place(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
+Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
                                  std::int64_t written_end, const std::string& directory) {
   const auto refused = [&](std::string_view why) {
     return Error(Errc::invalid_argument, fmt::format("{} is not repaired: {}", directory, why));
@@ -40,7 +40,7 @@ Result<RepairPlace> repair_place(const Slice& batches, const LogSegments& segmen
   const bool fits = from_begin && to_end ? batches.size() == run.bytes : batches.size() < run.bytes;
   if (end > run.next_offset || !fits) return refused("the batches here have another length");
   if (!from_begin && !to_end) return refused("it is not known where these batches begin");
-  return RepairPlace{segment, begin, end, from_begin ? run.position : run.position + run.bytes - batches.size()};
+  return RepairLocation{segment, begin, end, from_begin ? run.position : run.position + run.bytes - batches.size()};
 }
 
 bool misleads_index(const Slice& old, const Slice& batches) {

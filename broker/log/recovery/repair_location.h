@@ -22,7 +22,7 @@
 
 namespace faultline {
 
-struct RepairPlace {
+struct RepairLocation {
   SegmentPtr segment;
   std::int64_t begin = 0;  // offsets
   std::int64_t end = 0;
@@ -30,7 +30,7 @@ struct RepairPlace {
 };
 
 /// Errors: invalid_argument: these are not the batches that were written there, or it is not known where they begin.
-Result<RepairPlace> repair_place(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
+Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
                                  std::int64_t written_end, const std::string& directory);
 
 /// Whether the segment's index may have wrong timestamps, as it was made from `old` and not from `batches`.

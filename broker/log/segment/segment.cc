@@ -113,18 +113,18 @@ Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, 
   }
 }
 
-Result<Segment::Place> Segment::find(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
+Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
   const SparseIndex::Entry* entry = index.at_or_before(offset);
-  std::optional<Place> place;
+  std::optional<Location> location;
   TRY(walk(disk, timeout, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
            [&](std::uint64_t position, const BatchHeader& header) {
-             if (offset < header.next_offset()) place = Place{position, header};
-             return !place.has_value();
+             if (offset < header.next_offset()) location = Location{position, header};
+             return !location.has_value();
            }));
-  if (!place.has_value()) return corrupt_at(written_bytes, "the segment ends too early");
-  return *place;
+  if (!location.has_value()) return corrupt_at(written_bytes, "the segment ends too early");
+  return *location;
 }
 
 Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits) {
@@ -134,9 +134,9 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   std::uint64_t start = read_on_position_;
   std::int64_t expected = offset;  // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may begin at a lower offset.
   if (offset != read_on_offset_) {
-    const Place place = TRY(find(disk, timeout, offset));
-    start = place.position;
-    expected = place.header.base_offset;
+    const Location position = TRY(find(disk, timeout, offset));
+    start = position.position;
+    expected = position.header.base_offset;
   }
   const std::shared_ptr<File> file = TRY(this->file(disk, timeout));
 
@@ -195,7 +195,7 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
   std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
   // Batches below `from` may be deleted. No replica can repair them, so their checksums must not stop the search.
   if (from > expected) {
-    const Place first = TRY(find(disk, timeout, from));
+    const Location first = TRY(find(disk, timeout, from));
     position = first.position;
     expected = first.header.base_offset;
   }
@@ -230,17 +230,17 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, s
 }
 
 Result<> Segment::cut(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
-  const Place place = TRY(find(disk, timeout, offset));
+  const Location position = TRY(find(disk, timeout, offset));
   const std::shared_ptr<File> opened = TRY(writable_file(disk, timeout));
   ++cuts_;
-  const Result<> truncated = opened->truncate(place.position, timeout.deadline());
+  const Result<> truncated = opened->truncate(position.position, timeout.deadline());
   ++cuts_;
   TRY(truncated);
   index.clear();
   read_on_offset_ = -1;
-  written_bytes = place.position;
-  assigned_bytes = place.position;
-  next_offset = place.header.base_offset;
+  written_bytes = position.position;
+  assigned_bytes = position.position;
+  next_offset = position.header.base_offset;
   return index_again(disk, timeout);
 }
 

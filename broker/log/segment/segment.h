@@ -119,11 +119,11 @@ class Segment {
 
   /// The file position and header of the batch that holds `offset`.
   /// Errors: corrupt; otherwise as File::read_at.
-  struct Place {
+  struct Location {
     std::uint64_t position = 0;
     BatchHeader header;
   };
-  Result<Place> find(Disk& disk, DiskTimeout timeout, std::int64_t offset);
+  Result<Location> find(Disk& disk, DiskTimeout timeout, std::int64_t offset);
 
  private:
   template <class Visit>

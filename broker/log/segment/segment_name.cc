@@ -36,8 +36,8 @@ std::vector<SegmentName> take_replaced(std::vector<SegmentName>& names) {
   std::map<std::int64_t, SegmentName> kept;
   std::vector<SegmentName> replaced;
   for (const SegmentName& name : names) {
-    const auto behind = kept.lower_bound(std::max(name.next_offset, name.base_offset + 1));
-    if (behind != kept.begin() && std::prev(behind)->second.next_offset > name.base_offset) {
+    const auto following = kept.lower_bound(std::max(name.next_offset, name.base_offset + 1));
+    if (following != kept.begin() && std::prev(following)->second.next_offset > name.base_offset) {
       replaced.push_back(name);
     } else {
       kept.emplace(name.base_offset, name);

@@ -202,10 +202,10 @@ Result<> DurableExtents::write_changed() {
   }
   for (std::size_t next = 0; changed_slots_.lower_bound(next) != changed_slots_.end();) {
     const auto first = changed_slots_.lower_bound(next);
-    const auto behind = changed_slots_.lower_bound((*first / slots_per_page + 1) * slots_per_page);
+    const auto following = changed_slots_.lower_bound((*first / slots_per_page + 1) * slots_per_page);
     const std::size_t begin = *first;
-    next = *std::prev(behind) + 1;
-    changed_slots_.erase(first, behind);
+    next = *std::prev(following) + 1;
+    changed_slots_.erase(first, following);
     TRY(write_slots(begin, next));
   }
   return {};

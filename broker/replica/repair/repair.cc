@@ -112,11 +112,11 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
 
-  bool any_answers = false;
+  bool any_responds = false;
   for (const BrokerId other : config_.others) {
     const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
     const Result<PeerResponse> response = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout));
-    any_answers = any_answers || response.has_value();
+    any_responds = any_responds || response.has_value();
     const replication::Leader* rules = partition_.leading();
     const bool can_lead =
         rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
@@ -130,7 +130,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
     if (!response->records.empty() || has_deleted_it) return offset;
   }
 
-  return any_answers && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
+  return any_responds && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
 }
 
 /// Returns the broker that had an intact copy, or the error from the last broker that was asked.

@@ -21,7 +21,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint log_closed{"replicas.log_closed", TraceLevel::warning};
-constexpr TracePoint log_mended{"replicas.log_mended", TraceLevel::warning};
+constexpr TracePoint log_repaired{"replicas.log_mended", TraceLevel::warning};
 constexpr TracePoint log_trimmed{"replicas.log_trimmed", TraceLevel::warning};
 constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
 constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};
@@ -30,7 +30,7 @@ constexpr TracePoint log_waits{"replicas.log_waits", TraceLevel::error};
 constexpr Duration restore_pause = 1s;
 // Each attempt reads a whole segment. While a log waits to be restored, these reads take at most a
 // tenth of the time.
-constexpr int pause_per_survey = 10;
+constexpr int pause_per_inspection = 10;
 // A read must fail this many times before the broker discards any data. At that point the broker
 // also informs the operator.
 constexpr int attempts_before_giving_up = 3;
@@ -92,30 +92,30 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
   if (damage.offset) {
     const DamagedLog log = TRY(directory_.open_damaged({slot.name, id.topic_id}));
     const Time began = env_.clock.now();
-    const SegmentSurvey survey = TRY(log.survey(*damage.offset));
+    const SegmentInspection inspection = TRY(log.inspect(*damage.offset));
     const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
-    pause = std::max(pause, pause_per_survey * (env_.clock.now() - began));
-    Result<> mended = mend(id, log, survey, compacted);
-    if (!mended && mended.error() != Errc::not_found && mended.error() != Errc::no_space) return mended;
-    if (mended && TRY(reopen(survey.file.base_offset))) return {};
+    pause = std::max(pause, pause_per_inspection * (env_.clock.now() - began));
+    Result<> repaired = rewrite_gaps(id, log, inspection, compacted);
+    if (!repaired && repaired.error() != Errc::not_found && repaired.error() != Errc::no_space) return repaired;
+    if (repaired && TRY(reopen(inspection.file.base_offset))) return {};
 
-    const bool is_lacking = !mended && mended.error() == Errc::not_found && may_give_up;
-    if (const std::optional<std::int64_t> start = is_lacking ? deleted_elsewhere(id, target, log, survey) : std::nullopt) {
+    const bool is_lacking = !repaired && repaired.error() == Errc::not_found && may_give_up;
+    if (const std::optional<std::int64_t> start = is_lacking ? deleted_elsewhere(id, target, log, inspection) : std::nullopt) {
       env_.trace.emit(log_trimmed, {{"partition", to_string(slot.name)}, {"log_start", *start}});
       return log.raise_start(*start);
     }
-    if (is_lacking && log.can_cut(survey)) {
+    if (is_lacking && log.can_cut(inspection)) {
       const DamagedLog::Source copy = batches_of_others(id, log);
-      const std::int64_t end = compacted ? survey.gaps.front().begin : TRY(log.first_lacking(survey, copy));
+      const std::int64_t end = compacted ? inspection.gaps.front().begin : TRY(log.first_lacking(inspection, copy));
       const bool is_uncommitted = end >= damage.committed_end || all_others_lack(id, target, log, end);
       if (is_uncommitted || other_leads(id, slot, target)) {
         reachable(probes::damaged_log_cut);
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
         if (!is_uncommitted) slot.former_end = damage.former_end;
         TRY(directory_.extents().withdraw(id));
-        Result<> cut = log.cut(survey, end, copy);
+        Result<> cut = log.cut(inspection, end, copy);
         if (!cut && cut.error() != Errc::no_space) return cut;
-        if (cut && TRY(reopen(survey.file.base_offset))) return {};
+        if (cut && TRY(reopen(inspection.file.base_offset))) return {};
       }
     }
   }
@@ -149,18 +149,18 @@ DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const
 }
 
 /// Errors: not_found (no other replica has supplied the batches of a gap), and disk errors.
-Result<> Replicas::mend(const TopicIdPartition& id, const DamagedLog& log, const SegmentSurvey& survey, bool compacted) {
-  if (survey.is_whole()) return {};
+Result<> Replicas::rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log, const SegmentInspection& inspection, bool compacted) {
+  if (inspection.is_whole()) return {};
   const DamagedLog::Source copy = batches_of_others(id, log);
   // Check first that each gap has a source, so that the segment is not copied for nothing.
-  for (const LogGap& gap : survey.gaps) {
+  for (const LogGap& gap : inspection.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
     if (first < gap.end) TRY(copy(gap, first));
   }
-  TRY(log.rewrite(survey, copy, compacted));
-  reachable(probes::damaged_log_mended);
-  env_.trace.emit(log_mended,
-                  {{"partition", to_string(slots_.at(id).name)}, {"segment", survey.file.text()}, {"gaps", survey.gaps.size()}});
+  TRY(log.rewrite(inspection, copy, compacted));
+  reachable(probes::damaged_log_repaired);
+  env_.trace.emit(log_repaired,
+                  {{"partition", to_string(slots_.at(id).name)}, {"segment", inspection.file.text()}, {"gaps", inspection.gaps.size()}});
   return {};
 }
 
@@ -172,10 +172,10 @@ Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdParti
 /// Returns an offset inside a gap or at its end, below which another replica has deleted all
 /// records.
 std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
-                                                        const SegmentSurvey& survey) {
+                                                        const SegmentInspection& inspection) {
   // If the partition has a leader, the log is copied again from the leader instead.
   if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
-  for (const LogGap& gap : survey.gaps) {
+  for (const LogGap& gap : inspection.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
     if (gap.end <= first) continue;
     for (const BrokerId other : others_with(id)) {

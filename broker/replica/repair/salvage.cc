@@ -7,17 +7,17 @@ namespace faultline {
 namespace {
 
 /// Returns the segments that must be rewritten. A torn tail is left to recovery.
-Result<std::vector<SegmentSurvey>> damaged_segments(const DamagedLog& log) {
+Result<std::vector<SegmentInspection>> damaged_segments(const DamagedLog& log) {
   std::vector<std::int64_t> offsets{log.files().checkpoint.log_start};  // The first segment may be missing.
   for (const SegmentName& segment : log.files().segments) {
     if (segment.base_offset > offsets.front()) offsets.push_back(segment.base_offset);
   }
-  std::vector<SegmentSurvey> damaged;
+  std::vector<SegmentInspection> damaged;
   for (const std::int64_t offset : offsets) {
-    SegmentSurvey survey = TRY(log.survey(offset));
+    SegmentInspection inspection = TRY(log.inspect(offset));
     const bool is_last = offset == offsets.back();
-    const bool ends_early = !survey.is_whole() && !is_last;
-    if (!survey.gaps.empty() || survey.unreadable || ends_early) damaged.push_back(std::move(survey));
+    const bool ends_early = !inspection.is_whole() && !is_last;
+    if (!inspection.gaps.empty() || inspection.unreadable || ends_early) damaged.push_back(std::move(inspection));
   }
   return damaged;
 }
@@ -37,9 +37,9 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     LogDamageReport report{{found.topic_id, found.name.partition}, to_string(found.name), {}, lacks_checkpoint(log)};
     present.insert(report.id);
 
-    const std::vector<SegmentSurvey> segments = TRY(damaged_segments(log));
+    const std::vector<SegmentInspection> segments = TRY(damaged_segments(log));
     const std::int64_t start = log.files().checkpoint.log_start;
-    for (const SegmentSurvey& segment : segments) {
+    for (const SegmentInspection& segment : segments) {
       for (const LogGap& gap : segment.gaps) {
         if (gap.end > std::max(gap.begin, start))
           report.lost.push_back({std::max(gap.begin, start), gap.end, segment.file.text(), gap.ends_log});
@@ -63,7 +63,7 @@ Result<> salvage_log(PartitionDirectories& directories, const LogDamageReport& r
   const DamagedLog::Source fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
     return log.fillers(gap, offset);
   };
-  for (const SegmentSurvey& segment : TRY(damaged_segments(log))) TRY(log.rewrite(segment, fillers, false));
+  for (const SegmentInspection& segment : TRY(damaged_segments(log))) TRY(log.rewrite(segment, fillers, false));
   return lacks_checkpoint(log) ? log.replace_checkpoint() : Result<>();
 }
 

@@ -25,7 +25,7 @@ Scrubber::Scrubber(Env& env, Duration interval, std::function<Partitions()> part
     : env_(env), interval_(interval), partitions_(std::move(partitions)) {}
 
 void Scrubber::run() {
-  RandomStream draws = env_.random.stream("scrubber");
+  RandomStream random = env_.random.stream("scrubber");
   for (;;) {
     std::vector<std::weak_ptr<Partition>> pass;  // The pointers are weak, so that the pass does not keep a removed partition alive.
     std::int64_t pieces = 1;
@@ -34,7 +34,7 @@ void Scrubber::run() {
       pass.push_back(partition);
     }
     // Start at a random partition, because a broker may never run long enough to finish a pass.
-    if (!pass.empty()) std::ranges::rotate(pass, pass.begin() + static_cast<std::ptrdiff_t>(draws.below(pass.size())));
+    if (!pass.empty()) std::ranges::rotate(pass, pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
     const Duration pause = std::min(interval_ / pieces, longest_pause);
     if (!sleep_until(after(env_.clock.now(), pause))) return;
     for (const std::weak_ptr<Partition>& partition : pass) {

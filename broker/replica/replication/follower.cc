@@ -36,7 +36,7 @@ FetchPosition Follower::position(const FollowerLog& log) const {
   return {leader_epoch_, log.end, log.epochs.last_written(log.start, log.end).value_or(-1)};
 }
 
-FollowerStep Follower::judge(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log) {
+FollowerStep Follower::check(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log) {
   bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
   if (late) reachable(probes::fetch_answer_late);
   if (bug(bugs::kafka_7786)) late = false;

@@ -80,7 +80,7 @@ class Follower {
   bool awaits_metadata() const { return awaits_metadata_; }
   /// Requires: !awaits_metadata().
   FetchPosition position(const FollowerLog& log) const;
-  FollowerStep judge(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log);
+  FollowerStep check(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log);
 
   /// Reports that the log is now durable up to `log_end`. `leader_watermark` is the high watermark
   /// from the response that carried the records.

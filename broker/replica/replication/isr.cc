@@ -34,7 +34,7 @@ IsrProposal Isr::propose(std::vector<IsrMember> isr) {
   return *pending_;
 }
 
-std::optional<IsrProposal> Isr::answered(const IsrResponse& response) {
+std::optional<IsrProposal> Isr::on_response(const IsrResponse& response) {
   if (in_flight_ != response.number) return std::nullopt;
 
   const bool overtaken = !pending_.has_value();

@@ -73,7 +73,7 @@ class Isr {
   /// Returns the request to send. Requires: may_propose().
   IsrProposal propose(std::vector<IsrMember> isr);
   /// Returns the request to resend, if any.
-  std::optional<IsrProposal> answered(const IsrResponse& response);
+  std::optional<IsrProposal> on_response(const IsrResponse& response);
   /// Applies metadata of the same leader epoch. Returns: whether they were newer.
   bool learned(const PartitionState& state);
 

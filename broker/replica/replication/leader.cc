@@ -84,13 +84,13 @@ LeaderEffects Leader::tick(Time now) {
   return effects;
 }
 
-LeaderEffects Leader::answered(const IsrResponse& response, Time now) {
+LeaderEffects Leader::on_response(const IsrResponse& response, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;
   // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
   const bool news = response.kind == IsrResponse::Kind::accepted && response.partition_epoch > learned_epoch_;
   if (news) told_ = {response.min_insync_replicas, response.partition_epoch};
-  effects.propose = isr_.answered(response);
+  effects.propose = isr_.on_response(response);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
   // A replica that was ineligible a moment ago is still ineligible, so the next proposal waits for

@@ -80,7 +80,7 @@ class Leader {
   /// Proposes to remove lagging followers from the ISR. Call this function several times per lag
   /// time.
   LeaderEffects tick(Time now);
-  LeaderEffects answered(const IsrResponse& response, Time now);
+  LeaderEffects on_response(const IsrResponse& response, Time now);
   /// Applies newer metadata about the partition (same leader epoch), its settings, or brokers. The
   /// state and the settings must be from the same moment.
   LeaderEffects learned(const PartitionState& state, std::int32_t min_insync_replicas, Time now);

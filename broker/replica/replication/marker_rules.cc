@@ -4,7 +4,7 @@
 
 namespace faultline::replication {
 
-MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry) {
+MarkerVerdict check_marker(const Marker& marker, const ProducerEntry* entry) {
   if (entry == nullptr) return marker.by_operator ? MarkerVerdict::needless : MarkerVerdict::append;
   if (marker.epoch < entry->epoch) return MarkerVerdict::invalid_producer_epoch;
   const MarkerSource& last = entry->last_marker;

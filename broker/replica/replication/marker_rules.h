@@ -27,6 +27,6 @@ struct Marker {
 enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };
 
 /// `entry` is the state of the marker's producer, or nullptr.
-MarkerVerdict judge_marker(const Marker& marker, const ProducerEntry* entry);
+MarkerVerdict check_marker(const Marker& marker, const ProducerEntry* entry);
 
 }  // namespace faultline::replication

@@ -23,7 +23,7 @@ bool ProducerEntry::operator==(const ProducerEntry& other) const {
          std::ranges::equal(batches(), other.batches());
 }
 
-ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
+ProducerVerdict ProducerStates::check(const ProducerBatch& batch) const {
   const auto found = entries_.find(batch.producer_id);
   if (found == entries_.end()) return AcceptBatch{};
   const ProducerEntry& entry = found->second;
@@ -49,8 +49,8 @@ ProducerVerdict ProducerStates::judge(const ProducerBatch& batch) const {
 
 void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   ENSURE(batch.producer_id >= 0);
-  const auto [place, fresh] = entries_.try_emplace(batch.producer_id);
-  ProducerEntry& entry = place->second;
+  const auto [iterator, fresh] = entries_.try_emplace(batch.producer_id);
+  ProducerEntry& entry = iterator->second;
   undo_.push_back({batch.last_offset, batch.producer_id, fresh ? std::nullopt : std::optional(entry), batch.epoch,
                    batch.first_sequence, batch.last_sequence});
 

@@ -104,7 +104,7 @@ using ProducerEntries = std::map<ProducerId, ProducerEntry>;
 class ProducerStates {
  public:
   /// Whether to accept a client's batch, before it is appended. Changes nothing.
-  ProducerVerdict judge(const ProducerBatch& batch) const;
+  ProducerVerdict check(const ProducerBatch& batch) const;
 
   /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);

@@ -109,14 +109,14 @@ void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
 /// Fills in the response for each partition where the client has read records that are no longer in
 /// the log. Removes those partitions from `targets`, and returns whether there were any.
 bool respond_to_diverged(std::vector<FetchTarget>& targets) {
-  const std::size_t answered = std::erase_if(targets, [](const FetchTarget& target) {
+  const std::size_t responded = std::erase_if(targets, [](const FetchTarget& target) {
     const auto end = target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
     if (!end) return false;
     target.response->diverging_epoch = {end->epoch, end->end_offset};
     put_bounds(target);
     return true;
   });
-  return answered > 0;
+  return responded > 0;
 }
 
 /// Fills in the response for each partition that the client should read from another replica.

@@ -63,7 +63,7 @@ Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const
     return call();
   } else {
     TRY(context.forwarding.acquire(1, deadline));
-    const HeldPermits place(context.forwarding, 1);
+    const HeldPermits permit(context.forwarding, 1);
     maybe_yield_before(control::usual_decision_time);
     return call();
   }

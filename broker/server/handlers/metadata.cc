@@ -129,12 +129,12 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
 
   const OfflineLogs offline = offline_logs(context.broker);
   // A topic that is named twice is described once, because a description is far larger than a name.
-  std::set<std::pair<std::string_view, Uuid>> answered;
+  std::set<std::pair<std::string_view, Uuid>> responded;
   for (const MetadataRequest::Topic& topic : wanted) {
     maybe_yield();
     const auto key =
         goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
-    if (!answered.insert(key).second) continue;
+    if (!responded.insert(key).second) continue;
 
     const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr && !(goes_by_name(topic) && missing.contains(*topic.name))) {

@@ -90,7 +90,7 @@ class KafkaConverter final : public LogConverter {
 
   // Checks that an ok completion repeats its invocation. read_offsets() compares the sends
   // separately.
-  Result<> check_answer(const Event& event, OperationId id) {
+  Result<> check_result(const Event& event, OperationId id) {
     const LogOperation& operation = builder_.operation(id);
     if (has_values(operation.kind)) {
       if (event.value.is_sequence() && has_poll(event) == asks_to_poll_[id.value()]) return {};
@@ -152,7 +152,7 @@ class KafkaConverter final : public LogConverter {
     const OperationKind kind = builder_.operation(id).kind;
     const std::string problem = event.error.is_nil() ? std::string() : plain_text(event.error);
     const Outcome outcome = outcome_of(event.type);
-    if (outcome == Outcome::ok) TRY(check_answer(event, id));
+    if (outcome == Outcome::ok) TRY(check_result(event, id));
 
     checkers::HistoryRecorder& recorder = builder_.recorder();
     if (kind == OperationKind::assign || kind == OperationKind::subscribe) {

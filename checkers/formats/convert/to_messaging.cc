@@ -198,7 +198,7 @@ Result<> MessagingConverter::end(const Event& event, const EventReader& reader) 
   operation.ended_at = tally_.time_of(event);
   tally_.ended(operation.begun_at, operation.ended_at, operation.outcome, writes);
   const auto open = open_.extract(*number);
-  if (operation.ok()) TRY(open.mapped().request.check_answer(event.key, event.value, reader));
+  if (operation.ok()) TRY(open.mapped().request.check_result(event.key, event.value, reader));
   if (writes || operation.function == messaging::Function::other) return {};
   const Value result = open.mapped().keyed ? target_of(event, false).value : event.value;
   if (operation.function != messaging::Function::read) return read_received(event, result, *number, reader);

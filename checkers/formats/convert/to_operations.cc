@@ -44,11 +44,11 @@ Request request_of(const Target& target, Model model, bool writes) {
   return {target.key, writes && repeats ? &target.value : nullptr};
 }
 
-Result<> check_answer(const Request& request, Target answer, const Event& event, Model model, const EventReader& reader) {
-  const bool with_offset = model == Model::log && answer.value.is_sequence() && answer.value.items().size() == 2;
-  if (with_offset) answer.value = answer.value.items()[1];
-  if (model == Model::znodes && event.f == "create") answer.key = event.key;  // A sequential znode gets a longer path than the request names.
-  return request.check_answer(answer.key, answer.value, reader);
+Result<> check_result(const Request& request, Target result, const Event& event, Model model, const EventReader& reader) {
+  const bool with_offset = model == Model::log && result.value.is_sequence() && result.value.items().size() == 2;
+  if (with_offset) result.value = result.value.items()[1];
+  if (model == Model::znodes && event.f == "create") result.key = event.key;  // A sequential znode gets a longer path than the request names.
+  return request.check_result(result.key, result.value, reader);
 }
 
 }  // namespace
@@ -143,14 +143,14 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   if (outcome != checkers::Outcome::ok) return {};
 
   const SyntaxContext context{reader, keys_, read_.values};
-  const Target answer = target_in(event, read_.model, note.keyed);
-  TRY(check_answer(request.mapped(), answer, event, read_.model, reader));
+  const Target result = target_in(event, read_.model, note.keyed);
+  TRY(check_result(request.mapped(), result, event, read_.model, reader));
   return std::visit(
       [&](auto& operations) -> Result<> {
         auto& operation = operations[*number];
         operation.completion_index = index;
         operation.outcome = linearizability::Outcome::ok;
-        return read_output(answer.value, event, context, operation.input, operation.output);
+        return read_output(result.value, event, context, operation.input, operation.output);
       },
       read_.operations);
 }

@@ -123,7 +123,7 @@ TransactionConverter::Write TransactionConverter::request_of(const Value& mop) {
 
 // If a completion is not ok, its value may be an error, or may end at the point where the
 // transaction was interrupted.
-Result<> TransactionConverter::check_answer(const Event& event, const EventReader& reader, const Open& open) {
+Result<> TransactionConverter::check_result(const Event& event, const EventReader& reader, const Open& open) {
   const bool ok = event.type == EventType::ok;
   if (ok && !event.value.is_sequence())
     return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
@@ -140,7 +140,7 @@ Result<> TransactionConverter::check_answer(const Event& event, const EventReade
 }
 
 Result<> TransactionConverter::complete(const Event& event, const EventReader& reader, Open& open) {
-  TRY(check_answer(event, reader, open));
+  TRY(check_result(event, reader, open));
   const checkers::Outcome outcome = outcome_of(event.type);
   if (outcome == checkers::Outcome::ok) {
     for (std::size_t i = 0; i < open.operations.size(); ++i) add_operation(event.value.items()[i], open.operations[i]);

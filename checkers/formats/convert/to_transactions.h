@@ -57,7 +57,7 @@ class TransactionConverter {
   Result<> read_operations(const Event& event, const EventReader& reader, Open& open);
   Result<> complete(const Event& event, const EventReader& reader, Open& open);
   Write request_of(const Value& mop);
-  Result<> check_answer(const Event& event, const EventReader& reader, const Open& open);
+  Result<> check_result(const Event& event, const EventReader& reader, const Open& open);
   void add_operation(const Value& mop, const Write& request);
   void add_list(transactions::Key key, const Value& list);
   void add_known(const Open& open);

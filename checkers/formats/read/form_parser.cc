@@ -104,8 +104,8 @@ bool FormParser::lack() {
 
 bool FormParser::fail(std::string message) { return fail_at(at_, std::move(message)); }
 
-bool FormParser::fail_at(const char* place, std::string message) {
-  at_ = place;
+bool FormParser::fail_at(const char* position, std::string message) {
+  at_ = position;
   status_ = Status::malformed;
   message_ = std::move(message);
   return false;
@@ -141,7 +141,7 @@ bool FormParser::value(Value& result) {
   if (!need()) return false;
   const char* first = at_;
   if (!(notation_ == Notation::edn ? edn_value(result) : json_value(result))) return false;
-  result = result.at(place(first));
+  result = result.at(position(first));
   return true;
 }
 
@@ -512,7 +512,7 @@ bool FormParser::dispatch(Value& result) {
   --depth_;
 
   const std::size_t bottom = open_.size();
-  open_.push_back(Value::text(tag, Kind::symbol).at(place(first)));
+  open_.push_back(Value::text(tag, Kind::symbol).at(position(first)));
   open_.push_back(tagged);
   result = finish(Kind::tagged, bottom);
   return true;

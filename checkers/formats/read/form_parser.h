@@ -47,7 +47,7 @@ class FormParser {
   bool need(std::size_t count = 1) { return static_cast<std::size_t>(end_ - at_) >= count || lack(); }
   bool lack();
   bool fail(std::string message);
-  bool fail_at(const char* place, std::string message);
+  bool fail_at(const char* position, std::string message);
   bool skip_space();
   bool value(Value& result);
   bool edn_value(Value& result);
@@ -69,7 +69,7 @@ class FormParser {
   bool symbol(Value& result);
   bool json_word(Value& result);
   Value finish(Kind kind, std::size_t first);
-  std::size_t place(const char* at) const { return static_cast<std::size_t>(at - begin_) - origin_; }
+  std::size_t position(const char* at) const { return static_cast<std::size_t>(at - begin_) - origin_; }
 
   const Notation notation_;
   Arena& arena_;

@@ -33,7 +33,7 @@ class JepsenLogReader final : public EventReader {
   }
 
   Error error(const Value& where, std::string_view message) const override {
-    return input_.error(event_at_ + where.place(), message);
+    return input_.error(event_at_ + where.position(), message);
   }
 
  private:

@@ -28,7 +28,7 @@ class MapReader final : public EventReader {
   }
 
   Error error(const Value& where, std::string_view message) const override {
-    return input_.error(form_at_ + where.place(), message);
+    return input_.error(form_at_ + where.position(), message);
   }
   Value header() const override { return header_; }
   Value initial() const override { return initial_; }

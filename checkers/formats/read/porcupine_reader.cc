@@ -34,7 +34,7 @@ struct TimedOperation {
   std::int64_t returned = never;
   Event invocation;
   Event completion;
-  Place place;
+  TextPosition position;
 };
 
 struct TimedEvent {
@@ -69,14 +69,14 @@ class PorcupineReader final : public EventReader {
     const TimedOperation& operation = operations_[at.operation];
     event = at.returned ? operation.completion : operation.invocation;
     event.time = at.time;
-    place_ = operation.place;
+    position_ = operation.position;
     // One client may have several operations in progress, so the operation's number links its two
     // events.
     event.fields = numbers_[at.operation];
     return true;
   }
 
-  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(place_, message); }
+  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(position_, message); }
 
  private:
   Result<> load() {
@@ -97,7 +97,7 @@ class PorcupineReader final : public EventReader {
           continue;
         }
         const std::size_t at = parser_.position();
-        place_ = input_.place(at);
+        position_ = input_.position(at);
         parser_.start(input_.window(), input_.complete(), at);
         status = parser_.parse(form_);
         if (status == FormParser::Status::done) return true;
@@ -112,7 +112,7 @@ class PorcupineReader final : public EventReader {
   Result<> add() {
     if (!form_.is_map()) return bad("expected an operation: an object with ClientId, Input, Call, Output and Return");
     TimedOperation operation;
-    operation.place = place_;
+    operation.position = position_;
     operation.call = TRY(time(form_, "Call", std::nullopt));
     operation.returned = TRY(time(form_, "Return", never));
     operation.client = static_cast<std::int32_t>(TRY(client()));
@@ -142,7 +142,7 @@ class PorcupineReader final : public EventReader {
     return {};
   }
 
-  Error bad(std::string_view message) const { return input_.error(place_, message); }
+  Error bad(std::string_view message) const { return input_.error(position_, message); }
 
   Result<std::int64_t> time(const Value& map, std::string_view name, std::optional<std::int64_t> absent) const {
     const Value* value = find_any(map, {name});
@@ -246,7 +246,7 @@ class PorcupineReader final : public EventReader {
   Arena kept_;  // The memory for the values that are kept from all operations.
   FormParser parser_;
   Value form_;
-  Place place_;
+  TextPosition position_;
   std::array<Value, 2> pair_;
   std::vector<TimedOperation> operations_;
   std::vector<Value> numbers_;

@@ -37,7 +37,7 @@ class SessionReader final : public EventReader {
         const auto operation = parse_session_line(line->text);
         if (!operation) return input_.error(0, "expected r(key,value,session,txn) or w(key,value,session,txn), all integers");
         if (operations_.empty()) {
-          place_ = input_.place(0);
+          position_ = input_.position(0);
           first = *operation;
         } else if (operation->transaction != first.transaction || first.transaction == aborted) {
           break;
@@ -59,7 +59,7 @@ class SessionReader final : public EventReader {
     return true;
   }
 
-  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(place_, message); }
+  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(position_, message); }
 
  private:
   void add(const SessionOperation& operation) {
@@ -70,11 +70,11 @@ class SessionReader final : public EventReader {
 
   Result<> check(const SessionOperation& first) {
     if (first.session < std::numeric_limits<std::int32_t>::min() || first.session > std::numeric_limits<std::int32_t>::max()) {
-      return input_.error(place_, "the session must be an integer of 32 bits");
+      return input_.error(position_, "the session must be an integer of 32 bits");
     }
     if (first.transaction != aborted && !seen_.insert(first.transaction).second) {
       return input_.error(
-          place_, fmt::format("transaction {} goes on after another one began; put its lines together (sort -s -t, -k4,4)",
+          position_, fmt::format("transaction {} goes on after another one began; put its lines together (sort -s -t, -k4,4)",
                               first.transaction));
     }
     return {};
@@ -84,7 +84,7 @@ class SessionReader final : public EventReader {
   Arena arena_;
   std::vector<Value> operations_;
   std::unordered_set<std::int64_t> seen_;
-  Place place_;
+  TextPosition position_;
 };
 
 }  // namespace

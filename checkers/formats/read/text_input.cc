@@ -48,7 +48,7 @@ void TextInput::consume(std::size_t count) {
   consumed_ += count;
 }
 
-Place TextInput::place(std::size_t offset) const {
+TextPosition TextInput::position(std::size_t offset) const {
   const std::string_view before(window_.data() - passed_, passed_ + std::min(offset, window_.size()));
   const std::size_t last = before.rfind('\n');
   const auto ends = static_cast<std::uint64_t>(std::count(before.begin(), before.end(), '\n'));
@@ -56,8 +56,8 @@ Place TextInput::place(std::size_t offset) const {
   return {.line = lines_ + ends + 1, .column = column + 1};
 }
 
-Error TextInput::error(Place place, std::string_view message) const {
-  return {Errc::malformed, fmt::format("{}:{}:{}: {}", name_, place.line, place.column, message)};
+Error TextInput::error(TextPosition position, std::string_view message) const {
+  return {Errc::malformed, fmt::format("{}:{}:{}: {}", name_, position.line, position.column, message)};
 }
 
 }  // namespace faultline::formats

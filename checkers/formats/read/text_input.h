@@ -26,7 +26,7 @@ using ChunkSource = std::function<Result<std::size_t>(std::span<char>)>;
 inline constexpr std::size_t max_form_bytes = 64u << 20;
 
 /// A position in a file. Lines and columns start at 1, and columns count bytes.
-struct Place {
+struct TextPosition {
   std::uint64_t line = 1;
   std::uint64_t column = 1;
 };
@@ -58,10 +58,10 @@ class TextInput {
   const std::string& name() const { return name_; }
 
   /// Returns the position of the byte at `offset` in the window.
-  Place place(std::size_t offset) const;
+  TextPosition position(std::size_t offset) const;
   /// Returns an error with the text "name:line:column: message".
-  Error error(Place place, std::string_view message) const;
-  Error error(std::size_t offset, std::string_view message) const { return error(place(offset), message); }
+  Error error(TextPosition position, std::string_view message) const;
+  Error error(std::size_t offset, std::string_view message) const { return error(position(offset), message); }
 
  private:
   void forget_consumed();

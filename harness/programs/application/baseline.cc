@@ -154,7 +154,7 @@ Result<Baseline> observe(const Scenario& fault_free, const Conditions& condition
   };
 
   Result<Baseline> seen = Baseline();
-  (void)BaselineSystem({seen, conditions.earlier}).run(draw(fault_free, conditions.seed), options);
+  (void)BaselineSystem({seen, conditions.earlier}).run(sample(fault_free, conditions.seed), options);
   if (!seen) return seen;
 
   TRY(check_each(fault_free, [&](const Program& program, std::size_t index) { return check_finished(program, (*seen)[index]); }));
@@ -329,16 +329,16 @@ Result<Baseline> baseline_of_irregular_input(const Scenario& fault_free) {
 
 }  // namespace
 
-const Result<Baseline>& baseline_of(const Scenario& drawn) {
-  Scenario fault_free(*drawn.system);
+const Result<Baseline>& baseline_of(const Scenario& sampled) {
+  Scenario fault_free(*sampled.system);
   fault_free.name = "baseline";
   fault_free.duration = 1s;
-  fault_free.network = drawn.network;
-  fault_free.disk = drawn.disk;
-  spec_of(fault_free).like = spec_of(drawn).like;
-  spec_of(fault_free).cluster = spec_of(drawn).cluster;
-  spec_of(fault_free).topics = spec_of(drawn).topics;
-  spec_of(fault_free).programs = spec_of(drawn).programs;
+  fault_free.network = sampled.network;
+  fault_free.disk = sampled.disk;
+  spec_of(fault_free).like = spec_of(sampled).like;
+  spec_of(fault_free).cluster = spec_of(sampled).cluster;
+  spec_of(fault_free).topics = spec_of(sampled).topics;
+  spec_of(fault_free).programs = spec_of(sampled).programs;
 
   static std::list<std::pair<Scenario, Result<Baseline>>> known;
   const auto found = std::ranges::find_if(known, [&](const auto& entry) { return entry.first == fault_free; });

@@ -27,7 +27,7 @@ inline constexpr std::uint64_t baseline_seed = 1;
 /// Errors, each with a message for the user: closed: the program crashes, and so has no output to compare with; truncated: it
 /// wrote nothing; malformed: the two runs differ; timed_out: it does not finish; those of sim::process::Machine and of
 /// input_of().
-const Result<Baseline>& baseline_of(const Scenario& drawn);
+const Result<Baseline>& baseline_of(const Scenario& sampled);
 
 /// Returns: how many runs the baseline takes for plain input. A producer that confirms its records
 /// needs no second run.

@@ -61,7 +61,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
   }
 
   void check() override {
-    cluster_->report_surprises();
+    cluster_->report_unexpected_errors();
     if (as_baseline_ != nullptr) {
       as_baseline_->seen = failure() ? Result<Baseline>(*failure()) : seen_;
       return;
@@ -99,7 +99,7 @@ class ApplicationsDeployment final : public KafkaDeployment {
     for (Application& application : applications_) application.tick(can_serve);
   }
 
-  void report_surprises() override { cluster_->report_surprises(); }
+  void report_unexpected_errors() override { cluster_->report_unexpected_errors(); }
   std::vector<std::uint64_t> abstract_states() const override { return cluster_->abstract_states(); }
 
   std::vector<reports::Row> status() const override {

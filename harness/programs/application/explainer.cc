@@ -64,13 +64,13 @@ class ServerDecoder {
 
 class ApplicationExplainer final : public KafkaExplainer {
  public:
-  reports::Decoder add_event_sources(RunOptions& options, const Scenario& drawn) const override {
-    reports::Decoder decoder = KafkaExplainer::add_event_sources(options, drawn);
-    return has_programs(drawn) ? ServerDecoder(drawn, decoder) : decoder;
+  reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const override {
+    reports::Decoder decoder = KafkaExplainer::add_event_sources(options, sampled);
+    return has_programs(sampled) ? ServerDecoder(sampled, decoder) : decoder;
   }
 
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override {
-    if (!has_programs(result.drawn)) return KafkaExplainer::violation_of(finding, result);
+    if (!has_programs(result.sampled)) return KafkaExplainer::violation_of(finding, result);
 
     Violation violation = Explainer().violation_of(finding, result);
     violation.at = Time(result.simulated - result.set_up_time);  // The output is checked at the end.
@@ -82,7 +82,7 @@ class ApplicationExplainer final : public KafkaExplainer {
   // put records at risk.
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override {
-    if (!has_programs(result.drawn)) return KafkaExplainer::focus_chain(violation, finding, result, events);
+    if (!has_programs(result.sampled)) return KafkaExplainer::focus_chain(violation, finding, result, events);
 
     std::set<std::string_view> told;
     for (const std::uint32_t index : finding.witness) {

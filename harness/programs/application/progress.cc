@@ -14,7 +14,7 @@ bool raise(std::int64_t& highest, std::int64_t value) { return value > std::exch
 /// only starting up.
 Time first_fetch_in(const Observation& seen) {
   const auto first = std::ranges::find(seen.wire.exchanges, protocol::ApiKey::fetch, &Exchange::api);
-  return first != seen.wire.exchanges.end() ? first->answered.value_or(first->sent) : seen.began;
+  return first != seen.wire.exchanges.end() ? first->responded.value_or(first->sent) : seen.began;
 }
 
 }  // namespace

@@ -56,19 +56,19 @@ bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) 
 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
   if (!has_programs(scenario)) return {};
-  const Result<Baseline>& baseline = baseline_of(harness::draw(scenario, baseline_seed).scenario);
+  const Result<Baseline>& baseline = baseline_of(harness::sample(scenario, baseline_seed).scenario);
   return baseline ? Result<>() : baseline.error();
 }
 
-std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& drawn) const {
+std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sampled) const {
   std::vector<std::string> words;
-  for (const Program& program : spec_of(drawn).programs) {
+  for (const Program& program : spec_of(sampled).programs) {
     if (program.role() == Role::server) words.push_back("with " + program.name);
     if (program.role() == Role::client)
       words.insert(words.end(), {fmt::format("{}", fmt::join(program.command, " ")), std::string(name_of(program.guarantee))});
   }
 
-  std::ranges::move(KafkaSystem::settings_in_words(drawn), std::back_inserter(words));
+  std::ranges::move(KafkaSystem::settings_in_words(sampled), std::back_inserter(words));
   return words;
 }
 

@@ -29,7 +29,7 @@ class ApplicationSystem : public KafkaSystem {
   Result<> prepare(const Scenario& scenario) const override;
   std::vector<Scenario> variants_of(const Scenario& profile) const override;
   std::string missing_program(const Scenario& profile) const override;
-  std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
+  std::vector<std::string> settings_in_words(const Scenario& sampled) const override;
   const Explainer* explainer() const override;
 
  private:

@@ -68,12 +68,12 @@ class ProgramsDeployment final : public Deployment {
         if (node.error() || (node.failures() > 0 && !history_.has_success_of(node))) report_vacuous(node.failure_reason());
       }
     }
-    if (failures > 0) run_.result.figures.push_back({"client_failures", "clients that ended with an error", failures});
+    if (failures > 0) run_.result.metrics.push_back({"client_failures", "clients that ended with an error", failures});
     for (const ProgramNode& node : finals_) {
       if (node.has_finished() && !history_.has_success_of(node))
         report_vacuous("no operation of the final program " + node.name() + " has succeeded, so the final state is unknown");
     }
-    history_.judge(spec_.checker);
+    history_.run_checker(spec_.checker);
   }
 
   void report_vacuous(const std::string& why) {

@@ -77,17 +77,17 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, 
   return true;
 }
 
-void PrintedHistory::judge(const std::string& checker) {
+void PrintedHistory::run_checker(const std::string& checker) {
   const auto report_vacuous = [this](const std::string& why) {
     run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = why});
   };
   if (!mistake_.empty()) return report_vacuous(mistake_);
   if (lines_.empty()) return report_vacuous("no client has printed an operation");
-  const Result<checkers::Verdict> verdict = formats::judge_text(checker, lines_, run_.scenario.tolerate);
+  const Result<checkers::Verdict> verdict = formats::check_text(checker, lines_, run_.scenario.tolerate);
   if (!verdict) return report_vacuous("checker = \"" + checker + "\" refuses the " + verdict.error().detail);
   run_.result.log = *verdict;
-  run_.result.figures.push_back({"operations", "operations", run_.result.operations.size()});
-  run_.result.figures.push_back({"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
+  run_.result.metrics.push_back({"operations", "operations", run_.result.operations.size()});
+  run_.result.metrics.push_back({"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
   if (verdict->outcome == checkers::Verdict::Outcome::unknown) return report_vacuous(verdict->reason);
   run_.report(*verdict);
   if (verdict->vacuity.acknowledged == 0) report_vacuous("no write of a client has succeeded");

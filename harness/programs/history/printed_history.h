@@ -26,7 +26,7 @@ class PrintedHistory {
   bool take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final);
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
   /// Reports the findings of the named checker, or any errors in the printed lines.
-  void judge(const std::string& checker);
+  void run_checker(const std::string& checker);
 
  private:
   struct Process {

@@ -55,15 +55,15 @@ class ProgramsSystem final : public System {
     }
   }
 
-  std::vector<std::string> needs(const Scenario& drawn) const override {
+  std::vector<std::string> needs(const Scenario& sampled) const override {
     std::vector<std::string> parts;
-    for (const Program& one : spec_of(drawn).programs) parts.push_back(fmt::format("{} {}", one.count, one.name));
+    for (const Program& one : spec_of(sampled).programs) parts.push_back(fmt::format("{} {}", one.count, one.name));
     return parts;
   }
 
-  std::vector<std::string> settings_in_words(const Scenario& drawn) const override {
-    std::vector<std::string> words = needs(drawn);
-    words.push_back("checker=" + spec_of(drawn).checker);
+  std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
+    std::vector<std::string> words = needs(sampled);
+    words.push_back("checker=" + spec_of(sampled).checker);
     return words;
   }
 

@@ -76,8 +76,8 @@ class ClusterDeployment final : public KafkaDeployment {
     }
 
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
-    state_.calm = [this] {
-      return calm_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
+    state_.stability = [this] {
+      return stability_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
     };
 
     add_servers();
@@ -107,7 +107,7 @@ class ClusterDeployment final : public KafkaDeployment {
     for (const auto& host : hosts_) host->heal();
     if (core_) {  // The clients keep working during this phase.
       run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
-      core_->draw();
+      core_->sample();
       run_.heal();
       majority_has_failed_ = !core_->run();
     }
@@ -148,34 +148,34 @@ class ClusterDeployment final : public KafkaDeployment {
       world_.restart(host->node(), audit_restart);
     }
     run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); }, within(audit_time));
-    if (is_cluster(run_.scenario)) cluster_monitor_.judge_recovered(monitor_.recovered());
+    if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
   }
 
   void check() override {
-    if (is_set_up_) properties_.judge(on_samples);
+    if (is_set_up_) properties_.check(on_samples);
 
-    std::vector<Figure>& figures = run_.result.figures;
-    figures.push_back({"broker_starts", "starts of servers", broker_starts()});
-    figures.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
-    figures.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
+    std::vector<Metric>& metrics = run_.result.metrics;
+    metrics.push_back({"broker_starts", "starts of servers", broker_starts()});
+    metrics.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
+    metrics.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
                        monitor_.records_looked_up() + cluster_monitor_.records_looked_up()});
     if (security_) {
-      figures.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
-      figures.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
+      metrics.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
+      metrics.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
     }
 
     std::ranges::move(cluster_monitor_.votes().examined(), std::back_inserter(run_.result.examined));
     if (core_ && is_set_up_) core_->add_to(run_.result);
-    judge(state_, {.clients = *clients_,
+    collect_findings(state_, {.clients = *clients_,
                    .retention = retention_,
                    .not_converged = not_converged_,
-                   .core_failure = core_ ? core_->failure() : Shortfall(),
+                   .core_failure = core_ ? core_->failure() : LivenessFailure(),
                    .proof = {run_.began(), std::min(proved_, world_.now())},
                    .set_up = is_set_up_});
   }
 
-  void report_surprises() override {
-    harness::report_surprises(state_);
+  void report_unexpected_errors() override {
+    harness::report_unexpected_errors(state_);
     if (gap_in_program_) run_.report(*std::exchange(gap_in_program_, std::nullopt));
   }
 
@@ -213,7 +213,7 @@ class ClusterDeployment final : public KafkaDeployment {
   void on_fault(const FaultSpec& fault, const std::string& node) override {
     if (fault.kind == FaultKind::stop) return host_of(node).stop(fault.restart_after->low);
     if (fault.kind == FaultKind::rename_host) return host_of(node).move();
-    if (strikes_directory(fault.kind)) {
+    if (hits_directory(fault.kind)) {
       const bool is_lost = fault.kind == FaultKind::directory_loss && damage_guard_.allows_directory_loss(host_of(node));
       return host_of(node).fail_directory(fault.lasts->low, is_lost);
     }
@@ -234,8 +234,8 @@ class ClusterDeployment final : public KafkaDeployment {
     if (state_.stopping && is_like_kafka(run_.scenario)) forgive_lost_records();
     if (!state_.checks_invariants()) return;
     cluster_monitor_.check(running_servers(hosts_));
-    const bool calm = state_.stopping || (!core_ && run_.faults_in_force().empty());
-    transactions_.check(state_, running_servers(hosts_), calm);
+    const bool stability = state_.stopping || (!core_ && run_.faults_in_force().empty());
+    transactions_.check(state_, running_servers(hosts_), stability);
   }
 
   std::vector<reports::Row> status() const override { return status_of(snapshot_of(state_, running_servers(hosts_))); }
@@ -258,7 +258,7 @@ class ClusterDeployment final : public KafkaDeployment {
   void forgive_lost_records() {
     for (const RunningServer& server : running_servers(hosts_)) {
       if (!server.broker->config().has_broker_role()) continue;
-      for (auto& [group, partitions] : state_.groups.owed) {
+      for (auto& [group, partitions] : state_.groups.required) {
         for (auto& [partition, offset] : partitions) {
           const metadata::TopicImage* topic = server.broker->image().topic(partition.topic);
           if (topic == nullptr) continue;
@@ -377,7 +377,7 @@ class ClusterDeployment final : public KafkaDeployment {
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};
   std::optional<ScenarioClients> clients_;  // The client nodes come after the server nodes.
-  Shortfall not_converged_;  // The reason why the cluster had not converged by the deadline.
+  LivenessFailure not_converged_;  // The reason why the cluster had not converged by the deadline.
   std::optional<CoreProof> core_;
   std::set<std::string> moved_;  // The logs that have changed since they were last checked.
   Time proved_ = no_deadline;

@@ -22,7 +22,7 @@ class KafkaDeployment : public Deployment {
   static KafkaDeployment& of(Deployment& deployment) { return dynamic_cast<KafkaDeployment&>(deployment); }
 
   /// Reports the errors of servers that no fault explains. check() does that too.
-  virtual void report_surprises() = 0;
+  virtual void report_unexpected_errors() = 0;
 
   BrokerOn broker_on;
   /// Called at the end with the measurements for each [[property]]. May be null.

@@ -63,21 +63,21 @@ checkers::LogPromises promises_of(RunState& state) {
 
 /// Returns the progress that the healed system has failed to make. The result is empty if nothing
 /// is missing.
-Shortfall missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
+LivenessFailure missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
   const std::string bound = format_duration(catch_up_bound(scenario));
-  const auto after_healing = [&](Shortfall missing) {
+  const auto after_healing = [&](LivenessFailure missing) {
     missing.text = bound + " after everything had healed, " + missing.text;
     return missing;
   };
 
   if (!evidence.set_up)
     return {"set-up", "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault"};
-  if (const Shortfall& missing = evidence.core_failure; !missing.empty()) {
+  if (const LivenessFailure& missing = evidence.core_failure; !missing.empty()) {
     return {"majority/" + missing.variant, bound + " after a majority had healed, the rest frozen, " + missing.text,
             missing.partition};
   }
 
-  if (const Shortfall owed = ledger.missing_progress(); !owed.empty()) return after_healing(owed);
+  if (const LivenessFailure required = ledger.missing_progress(); !required.empty()) return after_healing(required);
   if (!evidence.clients.have_finished())
     return {"clients-busy", "clients were still busy with one operation " + bound + " after everything had healed"};
   if (!evidence.clients.reads().done) {
@@ -112,18 +112,18 @@ void count_examined(const RunState& state, const checkers::LogPromises& promises
 
 }  // namespace
 
-void report_surprises(const RunState& state) {
+void report_unexpected_errors(const RunState& state) {
   Run& run = state.run;
-  for (const Surprise& surprise : state.surprises) {
-    const Time at = run.since_begin(surprise.at);
-    run.report({.anomaly = std::string(anomaly::surprise),
-                .sentence = say("{}: {}", surprise.node, surprise.what),
+  for (const UnexpectedError& unexpected_error : state.unexpected_errors) {
+    const Time at = run.since_begin(unexpected_error.at);
+    run.report({.anomaly = std::string(anomaly::unexpected_error),
+                .sentence = say("{}: {}", unexpected_error.node, unexpected_error.what),
                 .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
-                .variant = surprise.variant});
+                .variant = unexpected_error.variant});
   }
 }
 
-void judge(RunState& state, const Evidence& evidence) {
+void collect_findings(RunState& state, const Evidence& evidence) {
   Run& run = state.run;
   RunResult& result = run.result;
   const Scenario& scenario = state.scenario;
@@ -138,20 +138,20 @@ void judge(RunState& state, const Evidence& evidence) {
   result.is_log = true;
 
   const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
-  result.log = checks_log ? judge_log(result.history, promises) : judge_log(result.history, promises, {});
+  result.log = checks_log ? check_run_log(result.history, promises) : check_run_log(result.history, promises, {});
   result.service = checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
   count_examined(state, promises, evidence);
 
   run.report(result.log);
   run.report(seen_inside(state));
-  if (const Shortfall missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
+  if (const LivenessFailure missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
     run.report({.anomaly = std::string(anomaly::no_progress),
                 .subject = missing.partition,
                 .sentence = missing.text,
                 .seen = checkers::Sighting{run.since_begin(evidence.proof.from), run.since_begin(evidence.proof.at)},
                 .variant = missing.variant});
   }
-  report_surprises(state);
+  report_unexpected_errors(state);
 
   const auto too_little = [&](checkers::Sentence what) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
@@ -168,7 +168,7 @@ void judge(RunState& state, const Evidence& evidence) {
     if (times >= static_cast<std::uint64_t>(required)) return;
     too_little(say("{} {} times, {} are required", what, times, required));
   };
-  const std::uint64_t demanded = result.figure("partitions_demanded");
+  const std::uint64_t demanded = result.metric("partitions_demanded");
   const bool tests_majority = evidence.set_up && spec_of(scenario).liveness.core == CoreKind::majority;
   if (tests_majority && demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded))
     too_little(

@@ -12,16 +12,16 @@ struct Evidence {
   const ScenarioClients& clients;
   const RetentionMonitor& retention;
   /// Why some replicas were out of sync at the deadline. Empty if all were in sync.
-  Shortfall not_converged;
+  LivenessFailure not_converged;
   /// The expected progress that the core did not make. Empty if nothing is missing.
-  Shortfall core_failure;
+  LivenessFailure core_failure;
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.
   bool set_up = false;       // The topics were created.
 };
 
 /// Reports all findings to the run, and moves the history from `state` into the run's result.
-void judge(RunState& state, const Evidence& evidence);
-/// The part of judge() that reports `state.surprises`.
-void report_surprises(const RunState& state);
+void collect_findings(RunState& state, const Evidence& evidence);
+/// The part of collect_findings() that reports `state.surprises`.
+void report_unexpected_errors(const RunState& state);
 
 }  // namespace faultline::harness

@@ -92,16 +92,16 @@ void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Findin
   report(std::move(findings));
 }
 
-void RunState::judge_error(const std::string& node, const client::ClientError& error) {
+void RunState::check_error(const std::string& node, const client::ClientError& error) {
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
                                                  error.transport == Errc::internal);
-  if (unforeseen || nonsense) surprise_at(node, error);
+  if (unforeseen || nonsense) unexpected_error_at(node, error);
 }
 
-void RunState::surprise_at(const std::string& node, const client::ClientError& error, const std::string& context) {
+void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error, const std::string& context) {
   const std::string_view code = error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
-  surprise(node, "client-error/" + std::string(code), context + to_string(error));
+  unexpected_error(node, "client-error/" + std::string(code), context + to_string(error));
 }
 
 std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {
@@ -128,7 +128,7 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id, Dur
 
 client::ClusterConfig RunState::application_config(const std::string& client_id, Duration request_timeout) const {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
-  if (spec.old_versions) draw_versions(config.connection, client_source(client_id).stream("versions"));
+  if (spec.old_versions) sample_versions(config.connection, client_source(client_id).stream("versions"));
   if (!is_like_kafka(scenario)) return config;
   const client::ClusterConfig java;
   config.connection.setup_timeout = java.connection.setup_timeout;

@@ -33,14 +33,14 @@
 namespace faultline::harness {
 
 /// An error that no fault explains: a defect of the program under test, or of the harness.
-struct Surprise {
+struct UnexpectedError {
   Time at;
   std::string node;
   std::string variant;
   std::string what;
 };
 
-struct Calm;
+struct Stability;
 class SecureCluster;
 
 struct RunState final : ClientHistory {
@@ -73,17 +73,17 @@ struct RunState final : ClientHistory {
   /// (harness/systems/kafka/workloads/record_number.h).
   void name_sender(std::uint32_t number, const std::string& client);
   /// `variant` is a stable id for the kind of error (checkers/verdict.h).
-  void surprise(const std::string& node, std::string variant, std::string what) {
-    surprises.push_back({now(), node, std::move(variant), std::move(what)});
+  void unexpected_error(const std::string& node, std::string variant, std::string what) {
+    unexpected_errors.push_back({now(), node, std::move(variant), std::move(what)});
   }
   /// Records an unexpected error that a client got. `context` begins the sentence.
-  void surprise_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
+  void unexpected_error_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
   /// Records the findings of a white-box check that has just run.
   void report(std::vector<checkers::Finding> findings);
   /// Records the findings too, and counts that the rules of `set` were applied to `things` items.
   void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings, std::uint64_t things = 1);
   /// Notes errors that a client must never see, whatever the faults.
-  void judge_error(const std::string& node, const client::ClientError& error);
+  void check_error(const std::string& node, const client::ClientError& error);
   /// All partitions of those topics (of all topics if there are none), in order.
   std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
   client::ClusterConfig cluster_config(const std::string& client_id, Duration request_timeout) const;
@@ -114,10 +114,10 @@ struct RunState final : ClientHistory {
   sim::World& world;
   /// Returns the id of the topic with this name, once only one incarnation can accept writes.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
-  std::function<Calm()> calm;
+  std::function<Stability()> stability;
 
   // Volatile.
-  std::vector<Surprise> surprises;
+  std::vector<UnexpectedError> unexpected_errors;
   checkers::FindingList seen_inside;  // The times in these findings count from the start of the run.
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
   /// Deletion was requested up to this offset, so records below it are no longer expected.

@@ -50,11 +50,11 @@ bool KafkaSystem::is_forkable(const Scenario& scenario) const {
 
 Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 
-std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& drawn) const {
-  const KafkaSpec& spec = spec_of(drawn);
+std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& sampled) const {
+  const KafkaSpec& spec = spec_of(sampled);
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
   if (spec.like != Like::faultline) settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
-  if (has_program_brokers(drawn)) settings.insert(settings.begin(), "the real program " + spec.cluster.program.command.front());
+  if (has_program_brokers(sampled)) settings.insert(settings.begin(), "the real program " + spec.cluster.program.command.front());
   for (const auto& [key, value] : spec.cluster.config) settings.push_back(key + "=" + value.text);
   for (const Topic& topic : spec.topics) {
     for (const auto& [key, value] : topic.config) settings.push_back(topic.name + ": " + key + "=" + value.text);
@@ -62,13 +62,13 @@ std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& drawn) c
   return settings;
 }
 
-std::vector<reports::Row> KafkaSystem::setup_rows(const Scenario& drawn) const {
+std::vector<reports::Row> KafkaSystem::setup_rows(const Scenario& sampled) const {
   std::vector<std::string> topics;
-  for (const Topic& topic : spec_of(drawn).topics) {
+  for (const Topic& topic : spec_of(sampled).topics) {
     topics.push_back(
-        fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, replication_of(drawn, topic)));
+        fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, replication_of(sampled, topic)));
   }
-  return {reports::list_row("voters", voter_names(drawn)), reports::list_row("topics", topics)};
+  return {reports::list_row("voters", voter_names(sampled)), reports::list_row("topics", topics)};
 }
 
 const Explainer* KafkaSystem::explainer() const {

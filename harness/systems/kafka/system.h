@@ -20,7 +20,7 @@ class KafkaSystem : public System {
 
   Spec default_spec() const override;
   void check(const Scenario& scenario, Problems& problems) const override;
-  void draw(DrawnScenario& drawn) const override;
+  void sample(SampledScenario& sampled) const override;
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
@@ -36,11 +36,11 @@ class KafkaSystem : public System {
   std::uint64_t event_cost(const Scenario& scenario) const override;
   void add_usual_faults(Scenario& scenario) const override;
 
-  std::vector<std::string> settings_in_words(const Scenario& drawn) const override;
+  std::vector<std::string> settings_in_words(const Scenario& sampled) const override;
   std::vector<std::string_view> request_names(const Scenario& scenario) const override;
   std::string_view request_in(Bytes head) const override;
   std::vector<reports::Row> conditions(const Scenario& scenario) const override;
-  std::vector<reports::Row> setup_rows(const Scenario& drawn) const override;
+  std::vector<reports::Row> setup_rows(const Scenario& sampled) const override;
   const Explainer* explainer() const override;
 
  private:

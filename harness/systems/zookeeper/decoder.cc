@@ -46,7 +46,7 @@ class WireDecoder {
   }
 
   Result<Content> response(const Slice& frame) {
-    if (!std::exchange(has_answered_, true)) {
+    if (!std::exchange(has_responded_, true)) {
       const ConnectResponse connect = TRY(from_jute<ConnectResponse>(frame));
       const std::string session = connect.timeout_ms == 0 ? "expired" : "session " + hex(connect.session);
       return Content{.kind = "Connect", .gist = session, .text = session, .error = connect.timeout_ms == 0};
@@ -79,7 +79,7 @@ class WireDecoder {
   }
 
   bool has_asked_ = false;  // Whether the client has requested a session.
-  bool has_answered_ = false;
+  bool has_responded_ = false;
   std::deque<Request> open_;
 };
 

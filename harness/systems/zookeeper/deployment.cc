@@ -74,11 +74,11 @@ class EnsembleDeployment final : public Deployment {
     if (!history.has_true_clocks)
       run.result.exemptions.push_back(
           {std::string(coordination::anomaly::session_expired_early), "a server's clock ran at a wrong rate"});
-    if (run.is_beyond_fault_model()) return add_figures();
+    if (run.is_beyond_fault_model()) return add_metrics();
     for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
     if (has(Workload::registers)) state_.registers.check();
     if (has(Workload::multi)) state_.multis.check();
-    add_figures();
+    add_metrics();
     run.result.examined = coordination::examined_in(history);
     std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
   }
@@ -241,7 +241,7 @@ class EnsembleDeployment final : public Deployment {
     for (const ServerHost& host : hosts_) replicas_.compare(host.name(), host.service()->replica.state());
   }
 
-  void add_figures() {
+  void add_metrics() {
     const coordination::History& history = state_.history;
     std::array<std::uint64_t, 3> steps{};  // The numbers of connections, events and responses.
     for (const coordination::SessionHistory& session : history.sessions) {
@@ -250,13 +250,13 @@ class EnsembleDeployment final : public Deployment {
     RunResult& result = state_.run.result;
     const auto expiries =
         static_cast<std::uint64_t>(std::ranges::count(history.transactions, true, &coordination::Transaction::is_expiry));
-    result.figures.insert(result.figures.begin(), {{"transactions", "transactions", history.transactions.size()},
+    result.metrics.insert(result.metrics.begin(), {{"transactions", "transactions", history.transactions.size()},
                                                    {"responses", "responses", steps[2]},
                                                    {"watch_events", "watch events", steps[1]},
                                                    {"connections", "connections", steps[0]},
                                                    {"expiries", "sessions expired", expiries}});
     if (has(Workload::lock))
-      result.figures.push_back({"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
+      result.metrics.push_back({"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
   }
 
   RunState state_;

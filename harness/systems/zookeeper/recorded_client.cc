@@ -60,7 +60,7 @@ zookeeper::ClientConfig RecordedClient::config() {
   config.on_connected = [this](const Endpoint& server) { connected(server); };
   config.on_sent = [this](const zookeeper::Request& request) { sent(request); };
   config.on_response = [this](const zookeeper::Request& request, const zookeeper::Response& response) {
-    answered(request, response);
+    on_response(request, response);
   };
   config.on_event = [this](const zookeeper::WatchEvent& event, zookeeper::Zxid zxid) {
     ++event_count_;
@@ -108,7 +108,7 @@ void RecordedClient::sent(const zookeeper::Request& request) {
 }
 
 // Our servers respond in order, and a closed connection fails its pending requests in order.
-void RecordedClient::answered(const zookeeper::Request& request, const zookeeper::Response& response) {
+void RecordedClient::on_response(const zookeeper::Request& request, const zookeeper::Response& response) {
   const Sent noted = sent_.front();
   sent_.pop_front();
   const bool is_lost = response.error == zookeeper::ErrorCode::connection_loss;

@@ -33,7 +33,7 @@ class RecordedClient {
   zookeeper::ClientConfig config();
   void connected(const Endpoint& server);
   void sent(const zookeeper::Request& request);
-  void answered(const zookeeper::Request& request, const zookeeper::Response& response);
+  void on_response(const zookeeper::Request& request, const zookeeper::Response& response);
 
   RunState& state_;
   const ClientSpec& spec_;

@@ -103,7 +103,7 @@ class ScriptPlayer {
         state_(state),
         spec_(spec),
         random_(random),
-        script_(script::Test::draw(zookeeper_scripts(), spec.scripts, random)) {
+        script_(script::Test::sample(zookeeper_scripts(), spec.scripts, random)) {
     script_.variables["root"] = "/script-" + std::to_string(++state.last_value);
   }
 
@@ -197,7 +197,7 @@ Result<> play_script(Env& env, RunState& state, const ClientSpec& spec, RandomSt
   const Result<> played = ScriptPlayer(env, state, spec, random).run();
   if (!played && played.error() == Errc::malformed)
     state.run.report(
-        {.anomaly = std::string(checkers::anomaly::surprise), .sentence = played.error().detail, .variant = "script"});
+        {.anomaly = std::string(checkers::anomaly::unexpected_error), .sentence = played.error().detail, .variant = "script"});
   if (played) state.step_done_at[spec.name] = state.now();
   return played || played.error() != Errc::cancelled ? Result<>() : played;
 }

@@ -73,7 +73,7 @@ void ServerHost::run(Env& env) {
       return destroys_data(fault.kind);
     });
     if (!error.injected && !(error == Errc::corrupt && may_be_damaged)) {
-      state_.run.report({.anomaly = std::string(checkers::anomaly::surprise),
+      state_.run.report({.anomaly = std::string(checkers::anomaly::unexpected_error),
                          .sentence = name_ + " ended: " + to_string(error),
                          .variant = std::string(to_string(error.code))});
     }
@@ -108,7 +108,7 @@ void ServerHost::opened(zookeeper::Service& service) {
     stepped(core);
   });
   replica.node().on_rejection([this](const Error& why) {
-    state_.run.report({.anomaly = std::string(checkers::anomaly::surprise),
+    state_.run.report({.anomaly = std::string(checkers::anomaly::unexpected_error),
                        .sentence = name_ + " refused what another server sent: " + to_string(why),
                        .variant = "faulty-server"});
   });

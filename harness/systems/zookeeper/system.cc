@@ -107,17 +107,17 @@ class ZooKeeperSystem final : public System {
     }
   }
 
-  void draw(DrawnScenario& drawn) const override {
-    ZooKeeperSpec& spec = changed_spec_of(drawn.scenario);
-    drawn.fix("servers", spec.ensemble.servers);
-    drawn.fix("observers", spec.ensemble.observers);
-    drawn.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
-    drawn.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
+  void sample(SampledScenario& sampled) const override {
+    ZooKeeperSpec& spec = changed_spec_of(sampled.scenario);
+    sampled.fix("servers", spec.ensemble.servers);
+    sampled.fix("observers", spec.ensemble.observers);
+    sampled.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
+    sampled.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
     // The first client is never disabled, so that each run tests something.
     std::vector<bool> is_off{false};
     for (std::size_t i = 1; i < spec.clients.size(); ++i) {
       const ClientSpec& client = spec.clients[i];
-      is_off.push_back(!drawn.stays(SwarmGroup::clients,
+      is_off.push_back(!sampled.stays(SwarmGroup::clients,
                                     "client " + (client.name.empty() ? std::string(name_of(client.workload)) : client.name)));
     }
     erase_marked(spec.clients, is_off);
@@ -140,19 +140,19 @@ class ZooKeeperSystem final : public System {
     return {clients, servers};
   }
 
-  std::vector<std::string> needs(const Scenario& drawn) const override {
-    const ZooKeeperSpec& spec = spec_of(drawn);
+  std::vector<std::string> needs(const Scenario& sampled) const override {
+    const ZooKeeperSpec& spec = spec_of(sampled);
     std::vector<std::string> parts{
         fmt::format("{} server{}", spec.ensemble.servers.low, spec.ensemble.servers.low == 1 ? "" : "s")};
     for (const ClientSpec& client : spec.clients) parts.push_back("the client " + client.name);
     return parts;
   }
 
-  std::vector<std::string> settings_in_words(const Scenario& drawn) const override {
-    std::vector<std::string> words = System::settings_in_words(drawn);
+  std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
+    std::vector<std::string> words = System::settings_in_words(sampled);
     std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
-    words.insert(words.begin(), fmt::format("ZooKeeper with servers={}", spec_of(drawn).ensemble.servers.low));
-    const std::vector<std::string>& command = spec_of(drawn).ensemble.program.command;
+    words.insert(words.begin(), fmt::format("ZooKeeper with servers={}", spec_of(sampled).ensemble.servers.low));
+    const std::vector<std::string>& command = spec_of(sampled).ensemble.program.command;
     if (!command.empty()) words.insert(words.begin(), "the real program " + command.front());
     return words;
   }

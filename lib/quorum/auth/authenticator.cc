@@ -78,7 +78,7 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
   store_be(hello.data(), hello_mark);
   store_be(hello.data() + connector_at, self_);
   store_be(hello.data() + acceptor_at, node);
-  std::ranges::copy(draw_nonce(), hello.begin() + nonce_at);
+  std::ranges::copy(sample_nonce(), hello.begin() + nonce_at);
   TRY(write_frame(stream, {hello}, deadline));
 
   std::array<std::uint8_t, word_bytes + 2 * digest_bytes> challenge{};
@@ -101,7 +101,7 @@ Result<Authenticator::Admitted> Authenticator::accept(Stream& stream, Bytes hell
   ENSURE(is_hello(hello));
   if (!key_) return Error(Errc::unsupported, "this node has no cluster key");
   if (load_be<std::int32_t>(hello.data() + acceptor_at) != self_) return Error(Errc::invalid_argument, "a hello to another node");
-  const Digest nonce = draw_nonce();
+  const Digest nonce = sample_nonce();
   const ClusterKey::Secret secret = key_->secret;
   const Digest own_proof = sign(secret, {as_bytes(acceptor_role), hello, nonce});
   TRY(write_frame(stream, {nonce, own_proof}, deadline));
@@ -133,10 +133,10 @@ Result<> Authenticator::follow_key(const ReadKey& read) {
 }
 
 /// The seam's random numbers differ from start to start, but they are not secret. The key makes the nonce unpredictable.
-Authenticator::Digest Authenticator::draw_nonce() {
+Authenticator::Digest Authenticator::sample_nonce() {
   std::array<std::uint8_t, 2 * sizeof(std::uint64_t)> unique{};
   store_be(unique.data(), random_.next());
-  store_be(unique.data() + sizeof(std::uint64_t), random_.draws());
+  store_be(unique.data() + sizeof(std::uint64_t), random_.samples());
   return sign(key_->secret, {as_bytes("nonce"), unique});
 }
 

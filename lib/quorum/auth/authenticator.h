@@ -72,7 +72,7 @@ class Authenticator {
   using Digest = std::array<std::uint8_t, 32>;
 
   Result<> prove(Stream& stream, std::int32_t node, Time deadline);
-  Digest draw_nonce();
+  Digest sample_nonce();
   Result<> verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address);
 
   // Constant after construction.

@@ -36,7 +36,7 @@ struct Transport::Link {
   Stream& stream;
   Peer& peer;
   Time heard;  // The time when the last message arrived or the link was opened.
-  bool answered = false;  // Whether any message has arrived.
+  bool responded = false;  // Whether any message has arrived.
   bool over = false;
   Condition news{};
   // A lineage is long and rarely changes, so it crosses a stream only once.
@@ -48,12 +48,12 @@ struct Transport::Link {
 /// dropped.
 class Transport::Attached {
  public:
-  Attached(Transport& transport, Link*& place, Link& link) : transport_(transport), place_(place), link_(link) {
-    if (place_ != nullptr) place_->stream.reset();
-    place_ = &link;
+  Attached(Transport& transport, Link*& position, Link& link) : transport_(transport), position_(position), link_(link) {
+    if (position_ != nullptr) position_->stream.reset();
+    position_ = &link;
   }
   ~Attached() {
-    if (place_ == &link_) place_ = nullptr;
+    if (position_ == &link_) position_ = nullptr;
     transport_.detached(link_.peer);
   }
   Attached(const Attached&) = delete;
@@ -61,7 +61,7 @@ class Transport::Attached {
 
  private:
   Transport& transport_;
-  Link*& place_;
+  Link*& position_;
   Link& link_;
 };
 
@@ -106,7 +106,7 @@ void Transport::send(raft::Message message) {
 }
 
 void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
-  bool answered = false;
+  bool responded = false;
   const Result<std::unique_ptr<Stream>> stream =
       authenticator_.connect(peer.node.value(), endpoint, after(env_.clock.now(), options_.connect_timeout));
   if (stream) {
@@ -114,17 +114,17 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
     Link link{.stream = **stream, .peer = peer, .heard = env_.clock.now()};
     const Attached attached(*this, peer.opened, link);
     run(link, [&frames] { return frames.next(); });
-    answered = link.answered;
+    responded = link.responded;
   } else {
     trace(connect_failed, peer, stream.error());
   }
 
   peer.opening = false;
-  peer.failures = answered ? 0 : peer.failures + 1;
-  peer.missed += answered ? 0 : 1;
-  if (!answered) peer.open_after = after(env_.clock.now(), backoff_.delay(peer.failures));
+  peer.failures = responded ? 0 : peer.failures + 1;
+  peer.missed += responded ? 0 : 1;
+  if (!responded) peer.open_after = after(env_.clock.now(), backoff_.delay(peer.failures));
   detached(peer);
-  if (answered) report_if_lost(peer);
+  if (responded) report_if_lost(peer);
 }
 
 void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame& next) {
@@ -198,7 +198,7 @@ bool Transport::take(Link& link, const Slice& frame) {
   if (decoded->cluster_id != options_.cluster_id) owner_.met_other_cluster(link.peer.node);
   if (!is_from(*decoded, link.peer.node)) return false;
   link.heard = env_.clock.now();
-  link.answered = true;
+  link.responded = true;
   if (decoded->history) link.received_lineage = decoded->history->lineage;
   owner_.deliver(std::move(*decoded));
   return true;

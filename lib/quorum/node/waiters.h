@@ -11,9 +11,9 @@ namespace faultline::quorum {
 
 struct Node::AppliedWaiter {
   AppliedWaiter(Node& of, const raft::Position& at)
-      : node(of), position(at), place(of.waiters_.emplace(at.index, this)), listed(true) {}
+      : node(of), position(at), entry(of.waiters_.emplace(at.index, this)), listed(true) {}
   ~AppliedWaiter() {
-    if (listed) node.waiters_.erase(place);
+    if (listed) node.waiters_.erase(entry);
   }
   AppliedWaiter(const AppliedWaiter&) = delete;
   AppliedWaiter& operator=(const AppliedWaiter&) = delete;
@@ -27,7 +27,7 @@ struct Node::AppliedWaiter {
 
   Node& node;
   const raft::Position position;
-  const std::multimap<raft::Index, AppliedWaiter*>::iterator place;
+  const std::multimap<raft::Index, AppliedWaiter*>::iterator entry;
   bool listed;
   Result<> outcome;
   Event done{};

@@ -173,14 +173,14 @@ class Core {
   void seek_leader();
   void ask_next_of(std::set<NodeId> nodes);
   void dismiss_observers(const Leader& led);
-  Time draw_election_deadline();
-  Time draw_follower_deadline(bool has_leader);
+  Time sample_election_deadline();
+  Time sample_follower_deadline(bool has_leader);
 
   // follower.cc
   Follower* follow(const ReplicaKey& leader, std::uint64_t read_round);
   bool skip_discarded(AppendRequest& request) const;
   bool accept_entries(std::vector<Entry>& entries, Index end);
-  bool truncate_behind(Index index);
+  bool truncate_after(Index index);
   void respond_to_leader();
   void follower_persisted(Follower& follower);
   void ask_to_be_served(const ReplicaKey& node);
@@ -215,10 +215,10 @@ class Core {
   Rejection may_change_voters() const;
   void change_voters(VoterSet voters);
   void track_voters();
-  bool answers(const Voter& voter) const;
-  bool majority_answers(const VoterSet& voters) const;
+  bool responds(const Voter& voter) const;
+  bool majority_responds(const VoterSet& voters) const;
   bool any_may_lead(const VoterSet& voters) const;
-  bool has_answered_since_asked(const ReplicaKey& key, Progress& peer);
+  bool has_responded_since_asked(const ReplicaKey& key, Progress& peer);
   Time quorum_lost_at(const Leader& leader) const;
   void forget_silent_observers(Leader& leader);
   void on(const AddVoter& add);

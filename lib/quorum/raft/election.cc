@@ -26,7 +26,7 @@ void Core::become_follower(std::optional<ReplicaKey> leader) {
   Follower follower;
   follower.leader = leader;
   follower.heard = now_;
-  follower.deadline = draw_follower_deadline(leader.has_value());
+  follower.deadline = sample_follower_deadline(leader.has_value());
   role_ = follower;
 }
 
@@ -46,7 +46,7 @@ void Core::adopt_term(Term term) {
 /// without a leader, because writing a vote may take so long that the next candidate makes the vote
 /// worthless. The wait is shorter for a while after the leader has departed, because a voter that
 /// had not noticed the departure may have refused its vote.
-Time Core::draw_election_deadline() {
+Time Core::sample_election_deadline() {
   const Duration least =
       hurries() ? config_.heartbeat_interval : config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
   const Duration extra(static_cast<Duration::rep>(random_.below(static_cast<std::uint64_t>(least.count()))));
@@ -55,8 +55,8 @@ Time Core::draw_election_deadline() {
 
 /// Returns the time until which a follower waits for a message from its leader or for a new leader.
 /// The time is random, so that the voters do not all start an election at once.
-Time Core::draw_follower_deadline(bool has_leader) {
-  if (may_lead()) return draw_election_deadline();
+Time Core::sample_follower_deadline(bool has_leader) {
+  if (may_lead()) return sample_election_deadline();
   return has_leader ? after(now_, config_.election_timeout) : now_;
 }
 
@@ -66,7 +66,7 @@ void Core::election_timed_out() {
   // The last vote is still being written. Another candidacy would only mean more to write.
   if (!durability_.hard_state_durable()) {
     reachable(probes::vote_outlasts_election);
-    (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = draw_election_deadline();
+    (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = sample_election_deadline();
     return;
   }
   // All voters in this node's log may have been replaced while the node was away. The current
@@ -134,7 +134,7 @@ void Core::begin_prevote() {
   candidate.kind = VoteKind::pre;
   candidate.asked = true;
   candidate.granted.insert(self_);
-  candidate.deadline = draw_election_deadline();
+  candidate.deadline = sample_election_deadline();
   role_ = std::move(candidate);
   for (const Voter& voter : voters()) {
     if (voter.key != self_) send(voter.key, VoteRequest{.kind = VoteKind::pre, .last = log_.last()});
@@ -148,7 +148,7 @@ void Core::begin_election() {
   ++leaderless_terms_;
   Candidate candidate;
   candidate.kind = VoteKind::real;
-  candidate.deadline = draw_election_deadline();
+  candidate.deadline = sample_election_deadline();
   role_ = std::move(candidate);
 }
 
@@ -157,7 +157,7 @@ void Core::ask_for_votes() {
   auto& candidate = std::get<Candidate>(role_);
   if (candidate.asked || !durability_.hard_state_durable()) return;
   candidate.asked = true;
-  candidate.deadline = draw_election_deadline();
+  candidate.deadline = sample_election_deadline();
   candidate.granted.insert(self_);
   for (const Voter& voter : voters()) {
     if (voter.key != self_) send(voter.key, VoteRequest{.kind = VoteKind::real, .last = log_.last()});
@@ -222,14 +222,14 @@ void Core::on(const ReplicaKey& from, const VoteRequest& request) {
     become_follower(std::nullopt);
   }
 
-  bool may_answer = durability_.hard_state_durable();
+  bool may_respond = durability_.hard_state_durable();
   // Known bug: a crash loses the vote, and the node then votes for another candidate in the same
   // term.
-  if (bug(bugs::raft_vote_not_persisted)) may_answer = true;
-  if (may_answer) {
+  if (bug(bugs::raft_vote_not_persisted)) may_respond = true;
+  if (may_respond) {
     send(from, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
   } else if (auto* follower = std::get_if<Follower>(&role_)) {
-    follower->owed_vote = from;
+    follower->pending_vote = from;
   }
 }
 

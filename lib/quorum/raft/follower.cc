@@ -26,7 +26,7 @@ Follower* Core::follow(const ReplicaKey& leader, std::uint64_t read_round) {
   if (!this->leader()) become_follower(leader);
   auto& follower = std::get<Follower>(role_);
   follower.heard = now_;
-  follower.deadline = draw_follower_deadline(true);
+  follower.deadline = sample_follower_deadline(true);
   asked_ = leader.node;
   last_followed_ = HeardLeader{leader.node, now_};
   follower.read_round = std::max(follower.read_round, read_round);
@@ -63,16 +63,16 @@ bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
   const bool overtaken = !entries.empty() && end < log_.last().index;
   if (overtaken) reachable(probes::append_overtaken);
   // Known bug: the end of a delayed append is taken for the end of the log.
-  if (bug(bugs::redpanda_17731) && overtaken && !truncate_behind(end)) return false;
+  if (bug(bugs::redpanda_17731) && overtaken && !truncate_after(end)) return false;
   const auto news = std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
   if (news == entries.end()) return true;
-  if (news->at.index <= log_.last().index && !truncate_behind(before(news->at.index))) return false;
+  if (news->at.index <= log_.last().index && !truncate_after(before(news->at.index))) return false;
   std::for_each(news, entries.end(), [this](Entry& entry) { append_to_log(std::move(entry)); });
   return true;
 }
 
 /// Returns false if the truncation would remove committed entries.
-bool Core::truncate_behind(Index index) {
+bool Core::truncate_after(Index index) {
   if (index < commit_) {
     fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
     return false;
@@ -96,8 +96,8 @@ bool Core::truncate_behind(Index index) {
 /// response is delayed until this node's term is durable.
 void Core::respond_to_leader() {
   auto& follower = std::get<Follower>(role_);
-  follower.owes_response = !durability_.hard_state_durable();
-  if (follower.owes_response) return;
+  follower.must_respond = !durability_.hard_state_durable();
+  if (follower.must_respond) return;
   follower.acknowledged = std::min(follower.received, durability_.log_end());
   send(*follower.leader, AppendAccepted{.received = follower.received,
                                         .durable = follower.acknowledged,
@@ -107,12 +107,12 @@ void Core::respond_to_leader() {
 
 void Core::follower_persisted(Follower& follower) {
   if (!durability_.hard_state_durable()) return;
-  if (follower.owed_vote) {
-    send(*follower.owed_vote, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
-    follower.owed_vote.reset();
+  if (follower.pending_vote) {
+    send(*follower.pending_vote, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
+    follower.pending_vote.reset();
   }
   const bool news = std::min(follower.received, durability_.log_end()) > follower.acknowledged;
-  if (follower.leader && (follower.owes_response || news)) respond_to_leader();
+  if (follower.leader && (follower.must_respond || news)) respond_to_leader();
 }
 
 void Core::ask_to_be_served(const ReplicaKey& node) {

@@ -41,20 +41,20 @@ void Core::on(const AddVoter& add) {
   if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
   // A new voter that lags would block commits until it has caught up (thesis 4.2.1).
   const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
-  if (!caught_up || !has_answered_since_asked(peer->first, peer->second)) return outcome(Rejection::not_caught_up);
+  if (!caught_up || !has_responded_since_asked(peer->first, peer->second)) return outcome(Rejection::not_caught_up);
   change_voters(voters().with(add.voter));
 }
 
 /// Returns whether the observer has responded since it was first asked to become a voter. If a node
 /// that has just died became one of only two voters, nothing could be committed any more, not even
 /// that node's removal.
-bool Core::has_answered_since_asked(const ReplicaKey& key, Progress& peer) {
+bool Core::has_responded_since_asked(const ReplicaKey& key, Progress& peer) {
   // This is the second part of the known bug. It skips the wait, because a leader that waits would
   // rarely change the voters before it has committed in its term.
   if (bug(bugs::raft_single_server_change)) return true;
-  const bool answered = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
+  const bool responded = peer.to_vote_since != 0 && peer.read_round >= peer.to_vote_since;
   const bool was_lately = now_ < after(peer.to_vote_asked, config_.election_timeout);
-  if (answered && was_lately) {
+  if (responded && was_lately) {
     peer.to_vote_since = 0;
     return true;
   }
@@ -74,28 +74,28 @@ void Core::on(const RemoveVoter& remove) {
   // The new voter set takes effect at once. If a majority of it does not respond, no leader can be
   // elected to correct the mistake.
   const VoterSet left = voters().without(remove.voter);
-  if (!majority_answers(left)) return outcome(Rejection::majority_silent);
+  if (!majority_responds(left)) return outcome(Rejection::majority_silent);
   if (!any_may_lead(left)) return outcome(Rejection::none_would_lead);
   change_voters(left);
 }
 
 /// Returns whether the voter has acknowledged entries in this term and has responded recently.
-bool Core::answers(const Voter& voter) const {
+bool Core::responds(const Voter& voter) const {
   if (voter.key == self_) return true;
   const Progress& peer = std::get<Leader>(role_).peers.at(voter.key);
   return peer.match > Index() && now_ < after(peer.heard, config_.election_timeout);
 }
 
-bool Core::majority_answers(const VoterSet& voters) const {
-  const auto answering = std::ranges::count_if(voters, [this](const Voter& voter) { return answers(voter); });
-  return static_cast<std::size_t>(answering) >= voters.majority();
+bool Core::majority_responds(const VoterSet& voters) const {
+  const auto responding = std::ranges::count_if(voters, [this](const Voter& voter) { return responds(voter); });
+  return static_cast<std::size_t>(responding) >= voters.majority();
 }
 
 /// Returns whether any responsive node in `voters` may become the leader.
 bool Core::any_may_lead(const VoterSet& voters) const {
   const auto& peers = std::get<Leader>(role_).peers;
   return std::ranges::any_of(
-      voters, [&](const Voter& voter) { return voter.key == self_ || (answers(voter) && !peers.at(voter.key).votes_only); });
+      voters, [&](const Voter& voter) { return voter.key == self_ || (responds(voter) && !peers.at(voter.key).votes_only); });
 }
 
 /// Makes the leader replicate to every voter. A removed voter becomes an observer, so it still

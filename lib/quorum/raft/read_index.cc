@@ -31,12 +31,12 @@ void Core::begin_read_round(Leader& leader) {
 
 void Core::finish_read_round(Leader& leader) {
   if (leader.reads.in_round.empty()) return;
-  std::size_t answered = 0;
+  std::size_t responded = 0;
   for (const Voter& voter : voters()) {
     const bool confirmed = voter.key == self_ || leader.peers.at(voter.key).read_round >= leader.read_round;
-    answered += confirmed ? 1 : 0;
+    responded += confirmed ? 1 : 0;
   }
-  if (answered < voters().majority()) return;
+  if (responded < voters().majority()) return;
   for (const std::uint64_t id : leader.reads.in_round) effects_.reads.push_back({.id = id, .index = leader.reads.index});
   leader.reads.in_round.clear();
   begin_read_round(leader);

@@ -21,9 +21,9 @@ struct Follower {
   Time deadline{};  // If the leader is silent until this time, a voter stands for election, and an observer asks who the leader is.
   Index received;  // The log matches the leader's log up to this index.
   Index acknowledged;  // The durable index in the last response to the leader.
-  bool owes_response = false;  // True while the response to an append waits for the term to become durable.
+  bool must_respond = false;  // True while the response to an append waits for the term to become durable.
   std::uint64_t read_round = 0;  // The read round of the last append.
-  std::optional<ReplicaKey> owed_vote;  // A vote that was granted but is not durable yet.
+  std::optional<ReplicaKey> pending_vote;  // A vote that was granted but is not durable yet.
 };
 
 struct Candidate {

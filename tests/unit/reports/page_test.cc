@@ -52,7 +52,7 @@ TEST_CASE("capture: a user's decoder cuts a stream into messages, and the run st
   CHECK(!diagram.messages[2].arrived);
   CHECK(!diagram.lanes.at(0).client);
   CHECK(diagram.lanes.at(1).client);
-  CHECK(struck_lanes(diagram, diagram.faults.at(0)) == std::vector<std::string>{"server"});
+  CHECK(affected_lanes(diagram, diagram.faults.at(0)) == std::vector<std::string>{"server"});
   sim::World unobserved({.seed = 1});
   run_lines(unobserved);
   CHECK(world.hash() == unobserved.hash());
@@ -108,7 +108,7 @@ TEST_CASE("page: of too many messages it holds those around the chain") {
 }
 
 TEST_CASE("snapshots: a truncation has a snapshot of its own, also if the log has grown again by the next instant") {
-  const LogStory log{.states = {{.at = Time(1s), .node = "a", .end = 9},
+  const LogTimeline log{.states = {{.at = Time(1s), .node = "a", .end = 9},
                                 {.at = Time(2s), .node = "a", .end = 5},
                                 {.at = Time(3s), .node = "a", .end = 12}}};
   const std::vector<Snapshot> snapshots = snapshots_of(log, std::vector{Time(1s)});

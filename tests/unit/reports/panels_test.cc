@@ -30,19 +30,19 @@ TEST_CASE("group: a member owns a partition until its own next rebalance, whatev
   Diagram diagram;
   set_operations(diagram, operations_of(recorder.history()), std::vector{commit.value()});
 
-  const GroupStory story = group_story(diagram, recorder.history(), "g", "");
-  REQUIRE(story.owners.size() == 2);
-  CHECK((story.owners[0].end == Time(4s)));
-  CHECK((story.owners[1].begin == Time(2s)));
-  CHECK((story.owners[1].end == diagram.end));
-  REQUIRE(story.offsets.size() == 1);
-  CHECK(story.offsets[0].offset == 7);
-  CHECK(story.offsets[0].offending);
-  CHECK(!group_story(diagram, recorder.history(), "g", "t-1").offsets.at(0).offending);
+  const GroupTimeline timeline = group_timeline(diagram, recorder.history(), "g", "");
+  REQUIRE(timeline.owners.size() == 2);
+  CHECK((timeline.owners[0].end == Time(4s)));
+  CHECK((timeline.owners[1].begin == Time(2s)));
+  CHECK((timeline.owners[1].end == diagram.end));
+  REQUIRE(timeline.offsets.size() == 1);
+  CHECK(timeline.offsets[0].offset == 7);
+  CHECK(timeline.offsets[0].offending);
+  CHECK(!group_timeline(diagram, recorder.history(), "g", "t-1").offsets.at(0).offending);
 }
 
 // Producers 1 and 2 interleave. The first marker of producer 1 is lost with its leader.
-TransactionStory interleaved_transactions() {
+TransactionTimeline interleaved_transactions() {
   using Kind = LogBatch::Kind;
   return {.partition = "t-0",
           .batches = {{.appended = Time(1s), .first = 0, .last = 0},
@@ -54,10 +54,10 @@ TransactionStory interleaved_transactions() {
 }
 
 TEST_CASE("transactions: a batch ends with the next marker of its producer that stays in the log") {
-  const TransactionStory story = interleaved_transactions();
-  CHECK(!marker_of(story, 0));
-  CHECK(marker_of(story, 1) == 4U);
-  CHECK(!marker_of(story, 2));
+  const TransactionTimeline timeline = interleaved_transactions();
+  CHECK(!marker_of(timeline, 0));
+  CHECK(marker_of(timeline, 1) == 4U);
+  CHECK(!marker_of(timeline, 2));
 }
 
 TEST_CASE("transactions: only a finding about a transaction gets their timeline") {
@@ -65,32 +65,32 @@ TEST_CASE("transactions: only a finding about a transaction gets their timeline"
   const checkers::LogRecord record{recorder.partition(std::string("t-0"))};
   const checkers::OperationId id = recorder.invoke_txn(1, Time(1s), std::span(&record, 1));
   recorder.complete_txn(id, Time(7s), checkers::Outcome::ok, std::vector<std::int64_t>{1}, {});
-  const auto story_of = [&](std::string_view rule, std::optional<std::int64_t> offset) {
+  const auto timeline_of = [&](std::string_view rule, std::optional<std::int64_t> offset) {
     const checkers::Finding finding{.anomaly = std::string(rule), .subject = "t-0", .record = offset};
-    return transaction_story(interleaved_transactions(), recorder.history(), finding, Time(8s));
+    return transaction_timeline(interleaved_transactions(), recorder.history(), finding, Time(8s));
   };
-  CHECK(story_of(checkers::anomaly::lost_write, 0).batches.empty());
-  const TransactionStory lost = story_of(checkers::anomaly::lost_write, 1);
+  CHECK(timeline_of(checkers::anomaly::lost_write, 0).batches.empty());
+  const TransactionTimeline lost = timeline_of(checkers::anomaly::lost_write, 1);
   CHECK(lost.offset == 1);
   CHECK(lost.batches.at(1).told == checkers::Outcome::ok);
   CHECK(!lost.batches.at(2).operation);
-  CHECK(story_of(checkers::anomaly::transaction_overdue, std::nullopt).offset == 2);
-  TransactionStory stable = interleaved_transactions();
+  CHECK(timeline_of(checkers::anomaly::transaction_overdue, std::nullopt).offset == 2);
+  TransactionTimeline stable = interleaved_transactions();
   stable.leader.back().last_stable = 4;
   const checkers::Finding overdue{.anomaly = std::string(checkers::anomaly::transaction_overdue)};
-  CHECK(transaction_story(stable, recorder.history(), overdue, Time(8s)).batches.empty());
+  CHECK(transaction_timeline(stable, recorder.history(), overdue, Time(8s)).batches.empty());
 }
 
 TEST_CASE("cycle: of a long transaction the operations that its edges touch are listed") {
   checkers::CycleNode node{.entered_at = 50, .left_at = 2};
-  list_operations(node, 100, [](std::size_t place) { return "#" + std::to_string(place); });
+  list_operations(node, 100, [](std::size_t index) { return "#" + std::to_string(index); });
   CHECK(node.operations == std::vector<std::string>{"#0", "#1", "#2", "47 more", "#50", "49 more"});
   CHECK(node.entered_at == 4U);
   CHECK(node.left_at == 2U);
 }
 
 TEST_CASE("cycle: one node stands for the middle of a long cycle") {
-  const auto node_at = [](std::size_t place) { return checkers::CycleNode{.name = std::to_string(place)}; };
+  const auto node_at = [](std::size_t index) { return checkers::CycleNode{.name = std::to_string(index)}; };
   CHECK(checkers::list_cycle(13, node_at).at(9).name == "9");
   const std::vector<checkers::CycleNode> nodes = checkers::list_cycle(1000, node_at);
   REQUIRE(nodes.size() == 13);

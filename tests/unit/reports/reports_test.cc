@@ -47,7 +47,7 @@ LogHistory lost_write() {
 
 TEST_CASE("reports: the text says each finding with its witness, and what was tested") {
   const LogHistory history = lost_write();
-  const checkers::Verdict verdict = judge_log(history);
+  const checkers::Verdict verdict = check_run_log(history);
   CHECK(findings_text(verdict, &history) ==
         "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at 0.002000 s, was\n"
         "    never returned by any read, although op 2 (reader) read on to offset 1 of that partition\n"
@@ -80,19 +80,19 @@ TEST_CASE("reports: one finding of each rule is shown, with how many more there 
 
 TEST_CASE("reports: the JSON parses and holds what the text says") {
   const LogHistory history = lost_write();
-  const auto json = verdict_json(judge_log(history), &history);
+  const auto json = verdict_json(check_run_log(history), &history);
   CHECK(json["verdict"] == "invalid");
   CHECK(json["anomalies"][0]["anomaly"] == "lost-write");
   CHECK(json["anomalies"][0]["count"] == 1);
   CHECK(json["tested"]["acknowledged"] == 2);
-  const auto bare = verdict_json(judge_log(history), nullptr);
+  const auto bare = verdict_json(check_run_log(history), nullptr);
   CHECK(bare["findings"][0]["operations"] == nlohmann::ordered_json::array({{{"op", 0}}, {{"op", 2}}}));
 }
 
 TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the things that its sentence speaks of") {
   LogHistory history = lost_write();
   history.topic_partitions = {{PartitionIndex(0), {"t", 0}}};
-  const auto lost = finding_json(judge_log(history).findings.at(0), &history);
+  const auto lost = finding_json(check_run_log(history).findings.at(0), &history);
   CHECK(lost["anomaly"] == "lost-write");
   CHECK(lost["failure"] == true);
   CHECK(lost["severity"] == "safety");
@@ -127,7 +127,7 @@ TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the th
 
 TEST_CASE("reports: the timeline marks the witness and shows the faults and operations around it, and only these") {
   const LogHistory history = lost_write();
-  const checkers::Verdict verdict = judge_log(history);
+  const checkers::Verdict verdict = check_run_log(history);
   CHECK(timeline_text(history, verdict.findings[0]) ==
         "    0.001000 s  > op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
         "    0.005000 s  ! crash of node \"0\", until 0.008000 s\n"
@@ -177,7 +177,7 @@ TEST_CASE("reports: the timeline of what no operation shows has what the system 
 
 TEST_CASE("reports: the picture has a lane per client and per fault's target, and escapes names") {
   const LogHistory history = lost_write();
-  const std::string dot = spacetime_dot(history, judge_log(history).findings[0]);
+  const std::string dot = spacetime_dot(history, check_run_log(history).findings[0]);
   CHECK(dot.starts_with("digraph spacetime {\n"));
   CHECK(dot.ends_with("}\n"));
   for (const char* part :

@@ -71,7 +71,7 @@ void ask(Env& env, int& wrong) {
   }
 }
 
-void draw_faults(sim::World& world, const std::vector<sim::NodeId>& nodes) {
+void sample_faults(sim::World& world, const std::vector<sim::NodeId>& nodes) {
   auto random = std::make_shared<RandomStream>(world.random("chaos").stream("faults"));
   for (Time at = Time{} + 500ms; at < quiet; at += random->between(50ms, 1500ms)) {
     const std::uint64_t which = random->below(16);
@@ -136,7 +136,7 @@ std::uint64_t run(std::uint64_t seed, Counts& counts) {
   for (const char* name : {"c1", "c2", "c3"}) {
     nodes.push_back(world.add_node(name, {name}, [&wrong](Env& env) { ask(env, wrong); }));
   }
-  draw_faults(world, nodes);
+  sample_faults(world, nodes);
   world.run_until(quiet + 10s);
   for (const sim::NodeId node : nodes) {
     world.crash(node);

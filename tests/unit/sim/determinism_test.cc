@@ -12,11 +12,11 @@ using namespace faultline;
 
 namespace {
 
-constexpr TracePoint answered{"test.answered", TraceLevel::info};
+constexpr TracePoint responded{"test.answered", TraceLevel::info};
 
 struct Client {
   std::string name;
-  std::vector<Time> answers;
+  std::vector<Time> responses;
 };
 
 /// Stores what it is sent before it echoes it.
@@ -53,8 +53,8 @@ void asking_client(Env& env, Client& client) {
       for (std::uint8_t& byte : message) byte = static_cast<std::uint8_t>(content.below(256));
       if (!write_all(**stream, Bytes(message), env.clock.now() + 1s)) break;
       if (!read_exactly(**stream, message, env.clock.now() + 1s)) break;
-      client.answers.push_back(env.clock.now());
-      env.trace.emit(answered, {{"number", client.answers.size()}, {"client", client.name}});
+      client.responses.push_back(env.clock.now());
+      env.trace.emit(responded, {{"number", client.responses.size()}, {"client", client.name}});
     }
     if (!sleep_until(env.clock.now() + 100ms)) return;
   }
@@ -72,7 +72,7 @@ struct Setup {
   std::vector<std::string> clients{"c1", "c2", "c3"};
   bool faults = true;
   bool random_schedule = true;
-  bool extra_draw = false;
+  bool extra_sample = false;
   sim::TraceKeep keep = sim::TraceKeep::last;
 };
 
@@ -91,7 +91,7 @@ Run run(const Setup& setup) {
   const sim::NodeId server = world.add_node("server", {"server"}, storing_server);
   for (Client& client : result.clients) {
     world.add_node(client.name, {client.name}, [&](Env& env) {
-      if (setup.extra_draw && client.name == "c2" && env.clock.now() > Time{} + 1s) (void)sleep_until(env.clock.now() + 1ns);
+      if (setup.extra_sample && client.name == "c2" && env.clock.now() > Time{} + 1s) (void)sleep_until(env.clock.now() + 1ns);
       asking_client(env, client);
     });
   }
@@ -102,7 +102,7 @@ Run run(const Setup& setup) {
     });
     world.schedule(Time{} + 4s, [&] { world.swizzle({server}, 300ms); });
   }
-  if (setup.extra_draw) {
+  if (setup.extra_sample) {
     world.schedule(Time{} + 3s, [&] {
       world.kill(sim::NodeId(2));
       world.restart(sim::NodeId(2), 0ns);
@@ -135,7 +135,7 @@ TEST_CASE("determinism: the hash of a fixed run is the same in every build") {
 TEST_CASE("determinism: the first diverging event of two runs is found and printed") {
   const Setup plain{.keep = sim::TraceKeep::all};
   Setup other = plain;
-  other.extra_draw = true;
+  other.extra_sample = true;
   const Run first = run(plain);
   const Run again = run(plain);
   const Run second = run(other);
@@ -175,15 +175,15 @@ TEST_CASE("determinism: taking a client away moves no sample of the others") {
   };
   const std::vector<Client> three = lonely({"c1", "c2", "c3"});
   const std::vector<Client> two = lonely({"c3", "c1"});
-  REQUIRE(three[0].answers.size() > 100);
-  REQUIRE(three[0].answers == two[1].answers);
-  REQUIRE(three[2].answers == two[0].answers);
+  REQUIRE(three[0].responses.size() > 100);
+  REQUIRE(three[0].responses == two[1].responses);
+  REQUIRE(three[2].responses == two[0].responses);
 }
 
 TEST_CASE("determinism: switching one kind of fault on or off moves no sample of another kind") {
   // Latencies are sampled per write. Stalls delay some writes, but must not change any sampled
   // latency. So with stalls of length zero, all times must stay the same.
-  const auto answers = [](bool zero_stalls, bool rare_short_reads) {
+  const auto responses = [](bool zero_stalls, bool rare_short_reads) {
     sim::Options options{.seed = 10};
     options.link.stall = zero_stalls ? Ratio{1, 2} : Ratio{};
     options.link.stall_time = {};
@@ -195,12 +195,12 @@ TEST_CASE("determinism: switching one kind of fault on or off moves no sample of
     world.add_node("server", {"server"}, storing_server);
     world.add_node("c1", {"c1"}, [&](Env& env) { asking_client(env, client); });
     world.run_for(5s);
-    return client.answers;
+    return client.responses;
   };
-  const std::vector<Time> plain = answers(false, false);
+  const std::vector<Time> plain = responses(false, false);
   REQUIRE(plain.size() > 100);
-  REQUIRE(answers(true, false) == plain);
-  REQUIRE(answers(false, true) == plain);
+  REQUIRE(responses(true, false) == plain);
+  REQUIRE(responses(false, true) == plain);
 }
 
 TEST_CASE("determinism: a random schedule finds another order, and the same one for the same seed") {

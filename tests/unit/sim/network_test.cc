@@ -34,9 +34,9 @@ void echo_server(Env& env) {
 std::string echo(Env& env, Stream& stream, const std::string& text, Duration timeout = 10s) {
   const Time deadline = env.clock.now() + timeout;
   if (const Result<> sent = write_all(stream, as_bytes(text), deadline); !sent) return to_string(sent.error());
-  std::string answer(text.size(), ' ');
-  const Result<> got = read_exactly(stream, {reinterpret_cast<std::uint8_t*>(answer.data()), answer.size()}, deadline);
-  return got ? answer : to_string(got.error());
+  std::string response(text.size(), ' ');
+  const Result<> got = read_exactly(stream, {reinterpret_cast<std::uint8_t*>(response.data()), response.size()}, deadline);
+  return got ? response : to_string(got.error());
 }
 
 }  // namespace
@@ -44,18 +44,18 @@ std::string echo(Env& env, Stream& stream, const std::string& text, Duration tim
 TEST_CASE("network: a hold keeps the chosen request or its response until its release, and no other connection") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
-  std::vector<std::string> answers;
-  Time released_answer{};
+  std::vector<std::string> responses;
+  Time released_response{};
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
-    answers.push_back(echo(env, *stream, "first"));
+    responses.push_back(echo(env, *stream, "first"));
     TaskGroup group(env.tasks);
     group.spawn("other", [&] {
       auto other = env.network.connect({"server", port}, no_deadline).value();
-      answers.push_back(echo(env, *other, "held again"));
+      responses.push_back(echo(env, *other, "held again"));
     });
-    answers.push_back(echo(env, *stream, "held"));
-    released_answer = env.clock.now();
+    responses.push_back(echo(env, *stream, "held"));
+    released_response = env.clock.now();
   });
   int chosen = 0;
   const sim::Hold hold = world.hold_next({{client},
@@ -65,24 +65,24 @@ TEST_CASE("network: a hold keeps the chosen request or its response until its re
                                           [&](sim::NodeId) { ++chosen; }});
   world.schedule(at(5s), [&] { world.release(hold); });
   world.run_for(10s);
-  CHECK(answers == std::vector<std::string>{"first", "held again", "held"});
+  CHECK(responses == std::vector<std::string>{"first", "held again", "held"});
   CHECK(chosen == 1);
-  CHECK(released_answer >= at(5s));
-  CHECK(released_answer < at(5100ms));
+  CHECK(released_response >= at(5s));
+  CHECK(released_response < at(5100ms));
 }
 
 TEST_CASE("network: a client talks to a server, in virtual time") {
   sim::World world({.seed = 1});
   world.add_node("server", {"server"}, echo_server);
-  std::string answer;
+  std::string response;
   Time done{};
   world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
-    answer = echo(env, *stream, "hello");
+    response = echo(env, *stream, "hello");
     done = env.clock.now();
   });
   world.run_for(10s);
-  REQUIRE(answer == "hello");
+  REQUIRE(response == "hello");
   REQUIRE(done > at(200us));
   REQUIRE(done < at(50ms));
   REQUIRE(world.now() == at(10s));
@@ -139,20 +139,20 @@ TEST_CASE("network: a closed port, an unknown host and a silent one are three di
 TEST_CASE("network: a partition stalls an established connection, and what was sent arrives after it heals") {
   sim::World world({.seed = 4});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
-  std::vector<std::string> answers;
+  std::vector<std::string> responses;
   Time last{};
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
-    answers.push_back(echo(env, *stream, "before"));
+    responses.push_back(echo(env, *stream, "before"));
     (void)sleep_until(at(2s));
-    answers.push_back(echo(env, *stream, "during", 60s));
+    responses.push_back(echo(env, *stream, "during", 60s));
     last = env.clock.now();
   });
   sim::NetworkPartition cut{};
   world.schedule(at(1s), [&] { cut = world.partition({client}, {server}); });
   world.schedule(at(10s), [&] { world.heal(cut); });
   world.run_for(100s);
-  REQUIRE(answers == std::vector<std::string>{"before", "during"});
+  REQUIRE(responses == std::vector<std::string>{"before", "during"});
   REQUIRE(last >= at(10s));
   REQUIRE(world.faults().events().front().end == at(10s));
 }
@@ -160,29 +160,29 @@ TEST_CASE("network: a partition stalls an established connection, and what was s
 TEST_CASE("network: the peer of a machine that lost power hears nothing until it writes after the restart") {
   sim::World world({.seed = 5});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
-  std::vector<std::string> answers;
+  std::vector<std::string> responses;
   world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
-    answers.push_back(echo(env, *stream, "one"));
+    responses.push_back(echo(env, *stream, "one"));
     std::vector<std::uint8_t> buffer(10);
-    answers.push_back(to_string(stream->read_some(buffer, at(8s)).error()));
-    answers.push_back(echo(env, *stream, "two"));
+    responses.push_back(to_string(stream->read_some(buffer, at(8s)).error()));
+    responses.push_back(echo(env, *stream, "two"));
   });
   world.schedule(at(1s), [&] {
     world.crash(server);
     world.restart(server, 2s);
   });
   world.run_for(100s);
-  REQUIRE(answers == std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
+  REQUIRE(responses == std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
 }
 
 TEST_CASE("network: a connect while the machine loses power reaches the process that is back") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
-  std::string answer;
+  std::string response;
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
-    answer = echo(env, *stream, "hello");
+    response = echo(env, *stream, "hello");
     // A fiber that reads at the other end when its process is killed must not be woken by this later.
     static_cast<void>(sleep_until(at(5s)));
     stream->reset();
@@ -194,7 +194,7 @@ TEST_CASE("network: a connect while the machine loses power reaches the process 
   world.crash(server);
   world.restart(server, 10ms);
   world.run_for(2s);
-  CHECK(answer == "hello");
+  CHECK(response == "hello");
   world.kill(server);
   world.restart(server, 10ms);
   world.run_for(10s);
@@ -305,7 +305,7 @@ TEST_CASE("network: a forgotten connection swallows what is sent, and the writer
 }
 
 TEST_CASE("network: a swizzle that was healed cuts no further link") {
-  const auto longest_answer = [](bool heal) {
+  const auto longest_response = [](bool heal) {
     sim::World world({.seed = 13});
     const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
     Duration longest{};
@@ -325,8 +325,8 @@ TEST_CASE("network: a swizzle that was healed cuts no further link") {
     world.run_for(20s);
     return longest;
   };
-  REQUIRE(longest_answer(false) > 200ms);
-  REQUIRE(longest_answer(true) < 100ms);
+  REQUIRE(longest_response(false) > 200ms);
+  REQUIRE(longest_response(true) < 100ms);
 }
 
 TEST_CASE("network: a renamed host is found under its new name only") {
@@ -351,7 +351,7 @@ TEST_CASE("network: staged resets and refusals say that they were staged") {
   options.link.refuse = {1, 5};
   sim::World world(options);
   world.add_node("server", {"server"}, echo_server);
-  int surprises = 0;
+  int unexpected_errors = 0;
   int failures = 0;
   world.add_node("client", {"client"}, [&](Env& env) {
     while (env.clock.now() < at(60s)) {
@@ -363,16 +363,16 @@ TEST_CASE("network: staged resets and refusals say that they were staged") {
             done ? (*stream)->read_some(buffer, env.clock.now() + 1s) : Result<std::size_t>(done.error());
         if (got && *got > 0) continue;
         ++failures;
-        surprises += !got && !got.error().injected;
+        unexpected_errors += !got && !got.error().injected;
         break;
       }
-      if (!stream) surprises += !stream.error().injected;
+      if (!stream) unexpected_errors += !stream.error().injected;
       (void)sleep_until(env.clock.now() + 10ms);
     }
   });
   world.run_for(61s);
   REQUIRE(failures > 50);
-  REQUIRE(surprises == 0);
+  REQUIRE(unexpected_errors == 0);
   REQUIRE(world.faults().count_of(sim::FaultKind::reset) > 50);
   REQUIRE(world.faults().count_of(sim::FaultKind::refuse) > 10);
 }

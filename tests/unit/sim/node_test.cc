@@ -19,20 +19,20 @@ TEST_CASE("node: a crash severs the Env first, so that destructors of fibers do 
   sim::World world({.seed = 1});
   struct WritesWhenDestroyed {
     Env& env;
-    std::vector<Errc>& answers;
+    std::vector<Errc>& responses;
     ~WritesWhenDestroyed() {
-      answers.push_back(env.disk.lock().error().code);
-      answers.push_back(env.network.listen({"0.0.0.0", 1}).error().code);
+      responses.push_back(env.disk.lock().error().code);
+      responses.push_back(env.network.listen({"0.0.0.0", 1}).error().code);
     }
   };
-  std::vector<Errc> answers;
+  std::vector<Errc> responses;
   const sim::NodeId node = world.add_node("node", {}, [&](Env& env) {
-    const WritesWhenDestroyed guard{env, answers};
+    const WritesWhenDestroyed guard{env, responses};
     (void)sleep_until(no_deadline);
   });
   world.schedule(at(1s), [&] { world.crash(node); });
   world.run_for(2s);
-  REQUIRE(answers == std::vector<Errc>{Errc::cancelled, Errc::cancelled});
+  REQUIRE(responses == std::vector<Errc>{Errc::cancelled, Errc::cancelled});
   REQUIRE_FALSE(world.is_running(node));
 }
 

@@ -44,23 +44,23 @@ class EveryChoice final : public sim::Choices {
     REQUIRE(count > 1);
     if (next_ == script_.size()) script_.push_back({0, count});
     REQUIRE(script_[next_].count == count);
-    return script_[next_++].answer;
+    return script_[next_++].choice;
   }
   /// Returns: false if all scripts have been seen.
   bool advance() {
     next_ = 0;
-    while (!script_.empty() && script_.back().answer + 1 == script_.back().count) script_.pop_back();
+    while (!script_.empty() && script_.back().choice + 1 == script_.back().count) script_.pop_back();
     if (script_.empty()) return false;
-    ++script_.back().answer;
+    ++script_.back().choice;
     return true;
   }
 
  private:
-  struct Answer {
-    std::uint64_t answer;
+  struct Choice {
+    std::uint64_t choice;
     std::uint64_t count;
   };
-  std::vector<Answer> script_;
+  std::vector<Choice> script_;
   std::size_t next_ = 0;
 };
 

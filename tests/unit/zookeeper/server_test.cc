@@ -14,8 +14,8 @@ using Ids = std::vector<SessionId>;
 constexpr Zxid no_import = -1;
 
 /// Of three participants, 1 to 3, and the observer 4.
-Founding decide(std::int32_t self, Zxid imported, const std::map<std::int32_t, Standing>& answers) {
-  return decide_founding({{1, {}}, {2, {}}, {3, {}}, {4, {.is_observer = true}}}, self, imported, answers);
+Founding decide(std::int32_t self, Zxid imported, const std::map<std::int32_t, Standing>& responses) {
+  return decide_founding({{1, {}}, {2, {}}, {3, {}}, {4, {.is_observer = true}}}, self, imported, responses);
 }
 
 TEST_CASE("a new ensemble is founded by a majority of its participants") {

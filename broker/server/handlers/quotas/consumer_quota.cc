@@ -22,7 +22,7 @@ std::optional<BrokerQuotas::Meter> consumer_meter(const Caller& caller, const pr
 }  // namespace
 
 void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
-  const auto meter = consumer_meter(caller, *caller.throttle.answering);
+  const auto meter = consumer_meter(caller, *caller.throttle.responding);
   const auto bytes = static_cast<std::int64_t>(meter ? record_bytes(response) : 0);
   if (bytes == 0) return;
 

@@ -11,11 +11,11 @@ protocol::DescribeClientQuotasResponse handle(HandlerContext context, const prot
 /// Calls handle_fetch() and enforces consumer_byte_rate. May lower the max_bytes of `request`.
 Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request);
-/// Charges the records of a consumer's response, or takes them out and delays the consumer. Requires: Throttle::answering is set.
+/// Charges the records of a consumer's response, or takes them out and delays the consumer. Requires: Throttle::responding is set.
 void charge_or_withhold(Caller& caller, protocol::FetchResponse& response);
 
 // These functions call forward() and enforce controller_mutation_rate. Requires:
-// Throttle::answering is set.
+// Throttle::responding is set.
 protocol::CreatePartitionsResponse forward_within_quota(HandlerContext context, const protocol::CreatePartitionsRequest& request);
 protocol::CreateTopicsResponse forward_within_quota(HandlerContext context, const protocol::CreateTopicsRequest& request);
 protocol::DeleteTopicsResponse forward_within_quota(HandlerContext context, const protocol::DeleteTopicsRequest& request);

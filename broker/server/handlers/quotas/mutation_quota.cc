@@ -54,8 +54,8 @@ template <class Request, class Results>
 client::ResponseTo<Request> forward_mutations(HandlerContext context, const Request& request,
                                               Results client::ResponseTo<Request>::* results) {
   Caller& caller = context.caller;
-  ENSURE(caller.throttle.answering != nullptr);
-  const protocol::RequestHeader& header = *caller.throttle.answering;
+  ENSURE(caller.throttle.responding != nullptr);
+  const protocol::RequestHeader& header = *caller.throttle.responding;
   const auto meter = [&] { return meter_for(caller, client_id_of(header), metadata::QuotaKind::controller_mutation_rate); };
   const auto before = meter();
   if (!before) return forward(context, request);

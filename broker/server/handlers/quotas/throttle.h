@@ -21,7 +21,7 @@ struct Throttle {
   bool was_admitted = false;
   /// The request whose response is being built, which gives the client id. A connection builds one
   /// response at a time.
-  const protocol::RequestHeader* answering = nullptr;
+  const protocol::RequestHeader* responding = nullptr;
   /// The time for which the connection's fibers have run, and that no request has been charged for.
   Duration run_time{};
   std::optional<Time> muted_until;

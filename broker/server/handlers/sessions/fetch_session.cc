@@ -77,11 +77,11 @@ void FetchSession::activate(Entry& entry) {
 }
 
 void FetchSession::move_to_end(Entry& entry) {
-  auto place = active_.extract(entry.turn);
+  auto position = active_.extract(entry.turn);
   entry.turn = ++last_turn_;
-  if (place.empty()) return;
-  place.key() = entry.turn;
-  active_.insert(active_.end(), std::move(place));
+  if (position.empty()) return;
+  position.key() = entry.turn;
+  active_.insert(active_.end(), std::move(position));
 }
 
 void FetchSession::on_change(Entry& entry) {

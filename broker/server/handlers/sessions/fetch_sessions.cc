@@ -89,8 +89,8 @@ Result<FetchResult> FetchSessions::serve_full(const Call& call) {
   auto session = std::make_shared<FetchSession>(call.fetcher);
   const std::size_t bytes = session->bytes_with(call.request);
   if (bytes == 0 || call.context.env.buggify.fires("fetch_sessions.decline")) return call.serve_without_session();
-  const auto draw = static_cast<std::uint32_t>(ids_.next());
-  const SessionId id = call.table.cache.open(draw, call.owner, call.has_topic_ids(), bytes, call.now());
+  const auto sample = static_cast<std::uint32_t>(ids_.next());
+  const SessionId id = call.table.cache.open(sample, call.owner, call.has_topic_ids(), bytes, call.now());
   call.table.drop_ended();
   if (id == fetch_cache::no_session) return call.serve_without_session();
   call.table.sessions.emplace(id, std::move(session));

@@ -193,20 +193,20 @@ protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeC
   protocol::DescribeConfigsResponse response;
   // A resource that is named twice is described once, because a description is far larger than a
   // name.
-  std::set<std::pair<std::int8_t, std::string_view>> answered;
+  std::set<std::pair<std::int8_t, std::string_view>> responded;
   for (const auto& resource : request.resources) {
     maybe_yield();
-    if (!answered.emplace(resource.resource_type, resource.resource_name).second) continue;
+    if (!responded.emplace(resource.resource_type, resource.resource_name).second) continue;
 
-    auto& place = response.results.emplace_back();
-    place.resource_type = resource.resource_type;
-    place.resource_name = resource.resource_name;
+    auto& iterator = response.results.emplace_back();
+    iterator.resource_type = resource.resource_type;
+    iterator.resource_name = resource.resource_name;
     Describer describer(request, resource);
     if (const Outcome<> described = describe(context.broker, resource, describer)) {
-      place.configs = describer.take();
+      iterator.configs = describer.take();
     } else {
-      place.error_code = described.error().code;
-      place.error_message = described.error().message;
+      iterator.error_code = described.error().code;
+      iterator.error_message = described.error().message;
     }
   }
   return response;

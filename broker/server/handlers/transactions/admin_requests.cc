@@ -128,10 +128,10 @@ Result<protocol::DescribeProducersResponse> view(HandlerContext context, const p
   }
 
   TRY(memory.grow(producers * 3 * sizeof(DescribedProducer)));
-  for (const auto& [key, place] : found) {
+  for (const auto& [key, position] : found) {
     maybe_yield();
-    for (const auto& [id, entry] : place.first->log().producers().entries())
-      place.second->push_back(describe_producer(id, entry));
+    for (const auto& [id, entry] : position.first->log().producers().entries())
+      position.second->push_back(describe_producer(id, entry));
   }
   return response;
 }

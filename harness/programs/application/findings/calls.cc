@@ -79,22 +79,22 @@ std::optional<WriteAttempt> last_attempt_at(const Observation& seen, const check
   return attempt;
 }
 
-std::optional<Story> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record) {
+std::optional<Explanation> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record) {
   const FedRecord* source = source_of(seen, record);
   if (source == nullptr || !source->partition.empty() || record.inputs.empty()) return std::nullopt;
 
   // The brokers may have lost records that they had acknowledged.
-  Story story{.witness = sends_of(seen, record)};
-  if (std::ranges::any_of(story.witness, &Exchange::is_acknowledged)) return std::nullopt;
+  Explanation explanation{.witness = sends_of(seen, record)};
+  if (std::ranges::any_of(explanation.witness, &Exchange::is_acknowledged)) return std::nullopt;
 
-  story.calls = calls_where(seen, [&](const ServerCall& call) { return shares_input(call.inputs, record); });
-  const auto request = std::ranges::find(story.calls, nullptr, &ServerCall::kind);
-  const ProgramStart* ended = first_end_after(seen, request != story.calls.end() ? (*request)->sent : source->written);
+  explanation.calls = calls_where(seen, [&](const ServerCall& call) { return shares_input(call.inputs, record); });
+  const auto request = std::ranges::find(explanation.calls, nullptr, &ServerCall::kind);
+  const ProgramStart* ended = first_end_after(seen, request != explanation.calls.end() ? (*request)->sent : source->written);
   const std::string id = seen.identity.input_ids().id_of(record.inputs.front());
   const std::string then = ended != nullptr ? how_it_ended(*ended) + " before it had written it" : "never wrote it";
   const std::string missing = fmt::format("{} to {}", then, channels_text({record.topic}));
 
-  const auto stored = std::ranges::find_if(story.calls, [&](const ServerCall* call) {
+  const auto stored = std::ranges::find_if(explanation.calls, [&](const ServerCall* call) {
     return is_write(*call) && call->has_taken_effect && !is_to_server_of(*call, record);
   });
   const auto other = std::ranges::find_if(seen.output, [&](const checkers::OutputRecord& one) {
@@ -106,32 +106,32 @@ std::optional<Story> explain_lost_request(const Observation& seen, const checker
     const bool is_before_end = &seen.starts[call.start] == ended && call.sent >= source->written;
     return is_before_end && is_write(call) && call.has_taken_effect && !call.is_idle;
   });
-  if (request == story.calls.end() && !marks.empty()) {
-    return Story{fmt::format("it changed {} after {} had arrived, and {}", marks.back()->server, id, missing),
+  if (request == explanation.calls.end() && !marks.empty()) {
+    return Explanation{fmt::format("it changed {} after {} had arrived, and {}", marks.back()->server, id, missing),
                  mistakes::early_mark.id,
-                 story.witness,
+                 explanation.witness,
                  {marks.back()}};
   }
 
-  const bool is_http_request = request != story.calls.end() && (*request)->server.empty();
-  if (is_http_request && (stored != story.calls.end() || other != seen.output.end())) {
-    const std::string where = stored != story.calls.end() ? (*stored)->server : channels_text({other->topic});
-    story.text = fmt::format("it wrote {} to {}, and {}", id, where, missing);
-    story.mistake = mistakes::dual_write.id;
+  const bool is_http_request = request != explanation.calls.end() && (*request)->server.empty();
+  if (is_http_request && (stored != explanation.calls.end() || other != seen.output.end())) {
+    const std::string where = stored != explanation.calls.end() ? (*stored)->server : channels_text({other->topic});
+    explanation.text = fmt::format("it wrote {} to {}, and {}", id, where, missing);
+    explanation.mistake = mistakes::dual_write.id;
   } else if (is_http_request && (*request)->has_taken_effect) {
-    story.text = fmt::format("it confirmed the request {}, and {}", id, missing);
-    story.mistake = mistakes::early_confirmation.id;
+    explanation.text = fmt::format("it confirmed the request {}, and {}", id, missing);
+    explanation.mistake = mistakes::early_confirmation.id;
   } else {
-    story.text = fmt::format("{} was a part of its input, and it {}", id, missing);
+    explanation.text = fmt::format("{} was a part of its input, and it {}", id, missing);
   }
-  return story;
+  return explanation;
 }
 
-std::optional<Story> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record) {
+std::optional<Explanation> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record) {
   const auto copies =
       std::ranges::count_if(seen.input, [&](const FedRecord& input) { return shares_input(input.inputs, record); });
   if (copies > 1 && record.inputs.size() == 1) {
-    return Story{
+    return Explanation{
         fmt::format("its input had {} twice, and it processed both", seen.identity.input_ids().id_of(record.inputs.front())),
         mistakes::duplicate_input.id};
   }
@@ -148,7 +148,7 @@ std::optional<Story> explain_repeated_call(const Observation& seen, const checke
     between = how_it_ended(start) + (seen.wire.committed.empty() ? "" : " before it had committed its input");
 
   const std::string id = seen.identity.input_ids().id_of(record.inputs.front());
-  return Story{fmt::format("it wrote {} to {}, {}, and wrote it again", id, first.server, between),
+  return Explanation{fmt::format("it wrote {} to {}, {}, and wrote it again", id, first.server, between),
                (is_http(*first.kind) ? mistakes::no_idempotency_key : mistakes::write_not_idempotent).id,
                fetches_of(seen, source_of(seen, record)),
                {&first, writes.back()}};

@@ -26,17 +26,17 @@ constexpr std::size_t missing_bytes_shown = 200;
 
 // Returns the expected records. With `confirms`, a record is expected once for each process that
 // has confirmed it. A confirmation does not name a topic.
-std::vector<OutputRecord> owed_by(const Program& program, const Observation& seen, const Observation& baseline) {
+std::vector<OutputRecord> required_of(const Program& program, const Observation& seen, const Observation& baseline) {
   if (program.confirms.empty()) return expected_of(seen, baseline);
-  std::vector<OutputRecord> owed;
+  std::vector<OutputRecord> required;
   std::map<std::string_view, const OutputRecord*> known;
   for (const OutputRecord& record : baseline.output) known.emplace(record.id, &record);
   for (const auto& [start, id] : seen.confirmed) {
     const auto found = known.find(id);
-    owed.push_back(found == known.end() ? OutputRecord{"", "", id, id}
+    required.push_back(found == known.end() ? OutputRecord{"", "", id, id}
                                         : OutputRecord{"", found->second->key, id, found->second->value});
   }
-  return owed;
+  return required;
 }
 
 /// For a program with `confirms`, returns the confirmed records that appear after a later record
@@ -51,15 +51,15 @@ std::vector<std::size_t> confirmed_out_of_order(const Observation& seen, const O
   return compare_output({Guarantee::at_least_once, true, in_order, in_order}, seen.output).reordered;
 }
 
-class ProgramJudge {
+class GuaranteeChecker {
  public:
-  ProgramJudge(Run& run, const ProgramEvidence& evidence, bool is_one_of_several)
+  GuaranteeChecker(Run& run, const ProgramEvidence& evidence, bool is_one_of_several)
       : run_(run),
         is_one_of_several_(is_one_of_several),
         evidence_(evidence),
         program_(evidence.program),
         seen_(evidence.seen),
-        owed_(owed_by(program_, seen_, evidence.baseline)),
+        required_(required_of(program_, seen_, evidence.baseline)),
         difference_(difference_of(program_, seen_, evidence.baseline)) {}
 
   void add_operations() {
@@ -78,32 +78,32 @@ class ProgramJudge {
   }
 
   /// Returns whether the application has failed. Requires: add_operations() was called.
-  bool judge() {
+  bool check() {
     // The operations include only the requests that explain the program's behaviour, so they do not
     // show how long the program waited.
     run_.result.service.emplace();
     run_.count(program_rules::runs);
-    run_.count(program_rules::output, owed_.size());
+    run_.count(program_rules::output, required_.size());
     if (!evidence_.baseline.output_from_aborted.empty()) keep_only_losses();
     check_output();
     check_assertions();
-    const Figure figures[] = {
-        {"records_owed", "records expected", owed_.size()},
+    const Metric metrics[] = {
+        {"records_owed", "records expected", required_.size()},
         {"records_lost", "lost", difference_.lost.size()},
         {"records_duplicated", "duplicated", difference_.duplicated.size()},
         {"records_wrong", "wrong", difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
         {"records_reordered", "reordered", difference_.reordered.size()},
         {"program_starts", "starts of the program", seen_.starts.size()}};
-    for (const Figure& figure : figures) count(figure);
+    for (const Metric& metric : metrics) count(metric);
     if (seen_.excuses.dead_letters > 0) count({"dead_letters", "dead letters", seen_.excuses.dead_letters});
     if (seen_.excuses.unconfirmed > 0 && !program_.reads.empty())
       count({"requests_failed", "failed requests", seen_.excuses.unconfirmed});
 
     if (evidence_.has_stalled && !evidence_.is_stall())
-      count({std::string(unavoidable_standstill_figure), "stopped by librdkafka's issue 5586", 1});
+      count({std::string(unavoidable_standstill_metric), "stopped by librdkafka's issue 5586", 1});
 
     for (const FoundWarning& found : find_warnings(evidence_)) {
-      count({figure_id_of(found.warning), fmt::format("with the warning {}", name_of(found.warning)), 1});
+      count({metric_id_of(found.warning), fmt::format("with the warning {}", name_of(found.warning)), 1});
       const std::string_view rule = warning_infos()[static_cast<std::size_t>(found.warning)].rule;
       if (is_failure(program_, found.warning)) report(rule, found.impact, found.cause);
     }
@@ -118,13 +118,13 @@ class ProgramJudge {
 
   bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
 
-  Story explained(const OutputRecord& record, const Story& as_mistake_of_program) const {
+  Explanation explained(const OutputRecord& record, const Explanation& as_mistake_of_program) const {
     return is_broker_suspected() ? responses_to(seen_, record) : with_remedy_for(record, as_mistake_of_program);
   }
 
-  std::string share_of(const std::vector<std::size_t>& places) const {
-    if (program_.guarantee == Guarantee::last_value) return counted(std::ssize(places), "key");
-    return fmt::format("{} of {} {}records", places.size(), owed_.size(), program_.confirms.empty() ? "" : "confirmed ");
+  std::string share_of(const std::vector<std::size_t>& indexes) const {
+    if (program_.guarantee == Guarantee::last_value) return counted(std::ssize(indexes), "key");
+    return fmt::format("{} of {} {}records", indexes.size(), required_.size(), program_.confirms.empty() ? "" : "confirmed ");
   }
 
   /// If a program reads aborted records, its extra output depends on how many aborted records were
@@ -141,23 +141,23 @@ class ProgramJudge {
   void check_output() {
     if (evidence_.is_stall()) report_stall();
     if (evidence_.has_stalled) set_late_records_aside();
-    judge_completeness();
-    judge_surplus();
+    check_completeness();
+    check_surplus();
     if (difference_.reordered.empty()) return;
     const OutputRecord& late = seen_.output[difference_.reordered.front()];
     report(program_rules::reordered, share_of(difference_.reordered) + " came after later records of their keys",
-           explained(late, story_of_disorder(seen_, late)));
+           explained(late, explain_disorder(seen_, late)));
   }
 
   void report_stall() {
     const Standstill& longest = seen_.longest_standstill;
     if (!evidence_.has_stalled)
-      return report(program_rules::stalled, standstill_text(longest), story_of_standstill(seen_, longest));
+      return report(program_rules::stalled, standstill_text(longest), explain_standstill(seen_, longest));
 
     std::string impact = standstill_text({evidence_.last_progress, evidence_.settled_at - evidence_.last_progress});
     if (!difference_.lost.empty()) impact += ", and has not written " + share_of(difference_.lost);
     report(program_rules::stalled, impact,
-           is_broker_suspected() ? last_responses(seen_) : story_of_stall(seen_, evidence_.last_progress));
+           is_broker_suspected() ? last_responses(seen_) : explain_stall(seen_, evidence_.last_progress));
   }
 
   /// If the offset of a record's input is not committed, the record is late rather than lost. The
@@ -165,7 +165,7 @@ class ProgramJudge {
   void set_late_records_aside() {
     difference_.lost.resize(std::min(difference_.lost.size(), records_examined_max));
     const bool has_sources = program_.guarantee != Guarantee::last_value;
-    std::erase_if(difference_.lost, [&](std::size_t index) { return !has_sources || !is_input_committed(seen_, owed_[index]); });
+    std::erase_if(difference_.lost, [&](std::size_t index) { return !has_sources || !is_input_committed(seen_, required_[index]); });
     difference_.wrong_last.clear();
   }
 
@@ -178,70 +178,70 @@ class ProgramJudge {
   }
 
   /// Explains a missing record that was replaced by a different record in the same output.
-  std::optional<Story> explain_change(const OutputRecord& missing) const {
+  std::optional<Explanation> explain_change(const OutputRecord& missing) const {
     for (const std::size_t index : difference_.unexpected) {
       const OutputRecord& other = seen_.output[index];
       if (other.topic != missing.topic || other.topic.empty() || other.inputs.empty() || other.inputs != missing.inputs) continue;
-      return Story{
+      return Explanation{
           fmt::format("the output has {} instead of {}. Only if that difference does not matter, select the relevant part with --id",
                       quoted_bytes(other.id, missing_bytes_shown), quoted_bytes(missing.id, missing_bytes_shown))};
     }
 
     const auto has_new_key = [&](const OutputRecord& one) {
-      return one.topic == missing.topic && std::ranges::count(owed_, one.key, &OutputRecord::key) == 0;
+      return one.topic == missing.topic && std::ranges::count(required_, one.key, &OutputRecord::key) == 0;
     };
     const bool is_row = program_.guarantee == Guarantee::last_value && !is_topic(missing.topic) && !missing.topic.empty();
     if (!is_row || std::ranges::none_of(seen_.output, has_new_key)) return std::nullopt;
-    return Story{"the output has other keys instead. The first column is the key, so it must not be a generated number"};
+    return Explanation{"the output has other keys instead. The first column is the key, so it must not be a generated number"};
   }
 
-  void judge_completeness() {
+  void check_completeness() {
     if (!difference_.lost.empty()) {
       std::vector<OutputRecord> lost;
-      for (const std::size_t place : difference_.lost) lost.push_back(owed_[place]);
+      for (const std::size_t index : difference_.lost) lost.push_back(required_[index]);
       add_missing(lost);
-      Story story = story_of_loss(seen_, lost);
+      Explanation explanation = explain_loss(seen_, lost);
       // Unexpected printed lines are often just log messages. But unexpected records in a topic may
       // be the missing records in another form.
-      const auto is_of_topic = [&](std::size_t place) { return !seen_.output[place].topic.empty(); };
+      const auto is_of_topic = [&](std::size_t index) { return !seen_.output[index].topic.empty(); };
       if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic); other != difference_.unexpected.end()) {
-        story = {fmt::format(
+        explanation = {fmt::format(
             "it wrote others instead, such as {}. If those are the same records, select their identifying part with --id. "
             "If they are sums, use --guarantee last-value",
             quoted_bytes(seen_.output[*other].id))};
       }
-      if (std::optional<Story> changed = explain_change(lost.front())) story = *changed;
+      if (std::optional<Explanation> changed = explain_change(lost.front())) explanation = *changed;
 
       const std::string outputs =
-          program_.confirms.empty() ? outputs_text(owed_, difference_.lost) : channels_text(program_.writes);
+          program_.confirms.empty() ? outputs_text(required_, difference_.lost) : channels_text(program_.writes);
       report(program_rules::lost, fmt::format("{} never reached {}", share_of(difference_.lost), outputs),
-             explained(lost.front(), story));
+             explained(lost.front(), explanation));
     }
     if (difference_.wrong_last.empty()) return;
     const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
     const auto has_its_key = [&](const OutputRecord& one) { return one.topic == wrong.topic && one.key == wrong.key; };
-    const OutputRecord& right = *std::find_if(owed_.rbegin(), owed_.rend(), has_its_key);
+    const OutputRecord& right = *std::find_if(required_.rbegin(), required_.rend(), has_its_key);
     report(program_rules::wrong_value,
            fmt::format("{} ended with a wrong value, such as {} with {} instead of {}", share_of(difference_.wrong_last),
                        quoted_bytes(wrong.key), quoted_bytes(wrong.id), quoted_bytes(right.id)),
-           explained(wrong, story_of_repetition(seen_)));
+           explained(wrong, explain_repetition(seen_)));
   }
 
-  void judge_surplus() {
+  void check_surplus() {
     if (!is_exactly_once()) return;
     if (!difference_.duplicated.empty()) {
       const OutputRecord& copy = seen_.output[difference_.duplicated.front()];
       report(program_rules::duplicated,
              fmt::format("{} reached {} twice", share_of(difference_.duplicated),
                          outputs_text(seen_.output, difference_.duplicated)),
-             explained(copy, story_of_duplicate(seen_, copy)));
+             explained(copy, explain_duplicate(seen_, copy)));
     }
     if (difference_.unexpected.empty()) return;
     report(program_rules::unexpected,
            fmt::format("it wrote {} that it does not write without faults, such as {}",
                        counted(std::ssize(difference_.unexpected), "record"),
                        quoted_bytes(seen_.output[difference_.unexpected.front()].id)),
-           explained(seen_.output[difference_.unexpected.front()], story_of_repetition(seen_)));
+           explained(seen_.output[difference_.unexpected.front()], explain_repetition(seen_)));
   }
 
   void check_assertions() {
@@ -256,10 +256,10 @@ class ProgramJudge {
   }
 
   /// The counters of several applications are summed.
-  void count(const Figure& figure) {
-    const auto known = std::ranges::find(run_.result.figures, figure.id, &Figure::id);
-    if (known == run_.result.figures.end()) return run_.result.figures.push_back(figure);
-    known->count += figure.count;
+  void count(const Metric& metric) {
+    const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
+    if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);
+    known->count += metric.count;
   }
 
   static std::string outputs_text(const std::vector<OutputRecord>& records, const std::vector<std::size_t>& indices) {
@@ -269,21 +269,21 @@ class ProgramJudge {
   }
 
   /// A Kafka transaction does not cover a database or a peer.
-  static Story with_remedy_for(const OutputRecord& record, Story story) {
+  static Explanation with_remedy_for(const OutputRecord& record, Explanation explanation) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
-    if (is_of_server && story.mistake == mistakes::no_transaction.id) story.mistake = mistakes::write_not_idempotent.id;
-    return story;
+    if (is_of_server && explanation.mistake == mistakes::no_transaction.id) explanation.mistake = mistakes::write_not_idempotent.id;
+    return explanation;
   }
 
-  void report(std::string_view rule, const std::string& impact, const Story& story) {
+  void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
     const std::string where = is_one_of_several_ ? "in " + program_.name + ", " : "";
     checkers::Finding finding{.anomaly = std::string(rule),
-                              .sentence = where + impact + (story.text.empty() ? "" : ": " + story.text),
-                              .variant = std::string(story.mistake)};
+                              .sentence = where + impact + (explanation.text.empty() ? "" : ": " + explanation.text),
+                              .variant = std::string(explanation.mistake)};
 
     std::set<std::uint32_t> witness;
-    for (const Exchange* exchange : story.witness) witness.insert(operation_of_.at(exchange));
-    for (const ServerCall* call : story.calls) {
+    for (const Exchange* exchange : explanation.witness) witness.insert(operation_of_.at(exchange));
+    for (const ServerCall* call : explanation.calls) {
       if (operation_of_.contains(call)) witness.insert(operation_of_.at(call));
     }
     finding.witness.assign(witness.begin(), witness.end());
@@ -297,7 +297,7 @@ class ProgramJudge {
   const ProgramEvidence& evidence_;
   const Program& program_;
   const Observation& seen_;
-  const std::vector<OutputRecord> owed_;
+  const std::vector<OutputRecord> required_;
   checkers::OutputDifference difference_;
   std::map<const void*, std::uint32_t> operation_of_;  // The key is an exchange or a call.
   bool has_failed_ = false;
@@ -347,7 +347,7 @@ checkers::OutputDifference difference_of(const Program& program, const Observati
   for (const auto& [id, count] : copies) permitted.insert(permitted.end(), count * (1 + restarts), {"", "", std::string(id)});
 
   checkers::OutputDifference difference =
-      compare_output({program.guarantee, false, owed_by(program, seen, baseline), permitted}, written);
+      compare_output({program.guarantee, false, required_of(program, seen, baseline), permitted}, written);
   if (program.ordered) difference.reordered = confirmed_out_of_order(seen, baseline);
   return difference;
 }
@@ -365,9 +365,9 @@ std::string standstill_text(const Standstill& standstill) {
 void check_applications(Run& run, std::span<const ProgramEvidence> applications) {
   bool has_failed = false;
   for (const ProgramEvidence& evidence : applications) {
-    ProgramJudge judge(run, evidence, applications.size() > 1);
-    judge.add_operations();
-    if (!has_failed) has_failed = judge.judge();
+    GuaranteeChecker checker(run, evidence, applications.size() > 1);
+    checker.add_operations();
+    if (!has_failed) has_failed = checker.check();
   }
 }
 

@@ -40,7 +40,7 @@ std::span<const checkers::Rule> all();
 
 /// The id of a run's counter, which is 1 if find_unavoidable_standstill() explains why the program
 /// has stopped.
-inline constexpr std::string_view unavoidable_standstill_figure = "unavoidable_standstills";
+inline constexpr std::string_view unavoidable_standstill_metric = "unavoidable_standstills";
 
 /// With several applications, a counter's id is this prefix followed by the name of the application
 /// that failed.

@@ -46,7 +46,7 @@ class WarningFinder {
     if (first == seen_.starts.end()) return;
 
     const std::int64_t crashes = std::ranges::count_if(seen_.starts, &ProgramStart::has_crashed);
-    Story cause{"it " + how_it_ended(*first) + last_line_of(*first)};
+    Explanation cause{"it " + how_it_ended(*first) + last_line_of(*first)};
     if (const Exchange* failed = last_error_before(seen_, *first->ended)) cause.witness = {failed};
     found_.push_back({Warning::crash, "the program crashed " + counted(crashes, "time"), cause});
   }
@@ -63,7 +63,7 @@ class WarningFinder {
   void find_standstill() {
     const Standstill& longest = seen_.longest_standstill;
     if (longest.length < evidence_.limits.standstill || evidence_.is_stall()) return;
-    const Story cause = find_unavoidable_standstill(seen_).value_or(story_of_standstill(seen_, longest));
+    const Explanation cause = find_unavoidable_standstill(seen_).value_or(explain_standstill(seen_, longest));
     found_.push_back({Warning::standstill, standstill_text(longest), cause});
   }
 
@@ -94,7 +94,7 @@ class WarningFinder {
   bool has_given_up(const FailedSend& send) const {
     const ProgramStart& start = seen_.starts[send.exchange->start];
     if (start.ended) return start.exit && !start.terminated;
-    return send.exchange->answered || send.exchange->sent < evidence_.healed_at;
+    return send.exchange->responded || send.exchange->sent < evidence_.healed_at;
   }
 
   void find_failed_sends() {
@@ -103,8 +103,8 @@ class WarningFinder {
     if (failed.empty()) return find_unconfirmed();
 
     const FailedSend& first = failed.front();
-    const std::string response = first.exchange->answered ? std::string(to_string(first.batch->error)) : "no response";
-    const Story as_seen{fmt::format("it sent {} to {}, got {}, and never sent it again", quoted_bytes(first.record->id),
+    const std::string response = first.exchange->responded ? std::string(to_string(first.batch->error)) : "no response";
+    const Explanation as_seen{fmt::format("it sent {} to {}, got {}, and never sent it again", quoted_bytes(first.record->id),
                                     first.batch->partition, response),
                         {},
                         {first.exchange}};
@@ -130,7 +130,7 @@ class WarningFinder {
     if (surplus.empty()) return;
 
     const std::string example = "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
-    Story cause{example + ", because it fetches with isolation.level=read_uncommitted", mistakes::read_uncommitted.id};
+    Explanation cause{example + ", because it fetches with isolation.level=read_uncommitted", mistakes::read_uncommitted.id};
     if (!seen_.wire.reads_uncommitted)
       cause = {example + ". It asks for read_committed, so " + seen_.wire.library_text() + " should have dropped that input",
                mistakes::aborted_delivered.id};
@@ -146,7 +146,7 @@ class WarningFinder {
 
 std::span<const WarningInfo> warning_infos() { return all_warnings; }
 
-std::string figure_id_of(Warning warning) { return "warning_" + std::string(name_of(warning)); }
+std::string metric_id_of(Warning warning) { return "warning_" + std::string(name_of(warning)); }
 
 bool is_failure(const Program& program, Warning warning) {
   const bool breaks_guarantee = warning == Warning::aborted_input && program.guarantee != checkers::Guarantee::at_least_once;

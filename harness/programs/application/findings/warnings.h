@@ -21,7 +21,7 @@ struct WarningInfo {
 std::span<const WarningInfo> warning_infos();
 
 /// Returns the id of the metric that reports this warning in a run.
-std::string figure_id_of(Warning warning);
+std::string metric_id_of(Warning warning);
 
 /// By default, the only warning that fails a run is output from aborted input, and only if the
 /// guarantee is not at-least-once.
@@ -30,7 +30,7 @@ bool is_failure(const Program& program, Warning warning);
 struct FoundWarning {
   Warning warning;
   std::string impact;  // "the program crashed 2 times"
-  Story cause{};
+  Explanation cause{};
 };
 /// Returns at most one warning of each kind.
 std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence);

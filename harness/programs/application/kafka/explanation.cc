@@ -29,7 +29,7 @@ bool was_epoch_raised(const Observation& seen, const Exchange& first, const Exch
   const ProducedBatch& later = *batch_with(second, record);
   if (earlier.producer_id != later.producer_id || earlier.epoch == later.epoch) return false;
   return std::ranges::any_of(seen.wire.exchanges, [&](const Exchange& one) {
-    const bool is_between = one.start == first.start && one.answered >= first.sent && one.answered <= second.sent;
+    const bool is_between = one.start == first.start && one.responded >= first.sent && one.responded <= second.sent;
     return is_between && one.error == ErrorCode::out_of_order_sequence_number;
   });
 }
@@ -75,14 +75,14 @@ std::string response_in(const Exchange& exchange) {
 const Exchange* find_rejoin(const Observation& seen, const Exchange& first, const Exchange& second) {
   const Exchanges joins = exchanges_where(seen, [&](const Exchange& one) {
     const bool is_rejoin = one.api == ApiKey::join_group || (one.api == ApiKey::consumer_group_heartbeat && !one.was_carried_out);
-    return is_rejoin && one.start == second.start && one.answered >= first.sent && one.sent <= second.sent;
+    return is_rejoin && one.start == second.start && one.responded >= first.sent && one.sent <= second.sent;
   });
   return joins.empty() ? nullptr : joins.back();
 }
 
 // Explains how the program committed the same input twice, although its transactions include its
 // offsets.
-Story story_of_unfenced(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
+Explanation explain_unfenced(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
                         Exchanges witness) {
   const Exchange* rejoin = find_rejoin(seen, first, second);
   const auto lacks_generation = [](const Exchange& one) { return one.api == ApiKey::txn_offset_commit && !one.has_generation; };
@@ -105,15 +105,15 @@ bool has_changed_group(const Observation& seen, std::size_t first, std::size_t s
 
 // Explains how the same input was processed twice, by one process or by two. `first` and `second`
 // are the two fetches or sends.
-Story story_of_reprocessing(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
+Explanation explain_reprocessing(const Observation& seen, const Exchange& first, const Exchange& second, const std::string& what,
                             Exchanges witness) {
   const ProgramStart& earlier = seen.starts[first.start];
   const bool had_ended = earlier.ended && *earlier.ended <= second.sent;
   const auto any = [&](ApiKey api) { return std::ranges::count(seen.wire.exchanges, api, &Exchange::api) > 0; };
-  if (std::optional<Story> error = find_library_error(seen)) return *error;
+  if (std::optional<Explanation> error = find_library_error(seen)) return *error;
   if (has_changed_group(seen, first.start, second.start))
     return {fmt::format("it processed {} again under another group.id", what), mistakes::changed_group.id, std::move(witness)};
-  if (any(ApiKey::txn_offset_commit)) return story_of_unfenced(seen, first, second, what, std::move(witness));
+  if (any(ApiKey::txn_offset_commit)) return explain_unfenced(seen, first, second, what, std::move(witness));
 
   const bool is_outside = any(ApiKey::end_txn) && !seen.input.empty();
   const std::string wrote = is_outside ? "committed the transaction with " : "processed ";
@@ -130,21 +130,21 @@ Story story_of_reprocessing(const Observation& seen, const Exchange& first, cons
 
 }  // namespace
 
-Story story_of_duplicate(const Observation& seen, const OutputRecord& record) {
-  if (std::optional<Story> of_calls = explain_repeated_call(seen, record)) return *of_calls;
+Explanation explain_duplicate(const Observation& seen, const OutputRecord& record) {
+  if (std::optional<Explanation> of_calls = explain_repeated_call(seen, record)) return *of_calls;
 
   const Exchanges sends = sends_of(seen, record);
   const FedRecord* source = source_of(seen, record);
   Exchanges witness = fetches_of(seen, source);
   const Exchanges& turns = sends.size() >= 2 ? sends : witness;
-  if (turns.size() < 2) return story_of_repetition(seen);
+  if (turns.size() < 2) return explain_repetition(seen);
   const Exchange& first = *turns.front();
   const Exchange& second = *turns.back();
   const bool is_retry = sends.size() >= 2 && first.start == second.start && !first.is_acknowledged();
   if (is_retry && !first.traits.is_transactional && witness.size() < 2) {
     const ProducedBatch& batch = *batch_with(first, record);
     return {fmt::format("it sent {} to {}, got {}, and sent it again; the broker had written it both times",
-                        quoted_bytes(record.id), batch.partition, first.answered ? to_string(first.error) : "no response"),
+                        quoted_bytes(record.id), batch.partition, first.responded ? to_string(first.error) : "no response"),
             mistake_of_retry(seen, first, second, record),
             {&first, &second}};
   }
@@ -153,21 +153,21 @@ Story story_of_duplicate(const Observation& seen, const OutputRecord& record) {
   const std::string what = source != nullptr && !source->partition.empty()
                                ? fmt::format("record {} of {}", source->offset, source->partition)
                                : quoted_bytes(record.id);
-  return story_of_reprocessing(seen, first, second, what, std::move(witness));
+  return explain_reprocessing(seen, first, second, what, std::move(witness));
 }
 
-Story story_of_repetition(const Observation& seen) {
+Explanation explain_repetition(const Observation& seen) {
   for (const FedRecord& input : seen.input) {
     const Exchanges fetches = fetches_of(seen, &input);
     if (fetches.size() < 2) continue;
-    return story_of_reprocessing(seen, *fetches.front(), *fetches.back(),
+    return explain_reprocessing(seen, *fetches.front(), *fetches.back(),
                                  fmt::format("record {} of {}", input.offset, input.partition),
                                  {fetches.front(), fetches.back()});
   }
   return {};
 }
 
-Story story_of_disorder(const Observation& seen, const OutputRecord& record) {
+Explanation explain_disorder(const Observation& seen, const OutputRecord& record) {
   const Exchanges sends = sends_of(seen, record);
   const bool is_retry = sends.size() >= 2 && sends.front()->start == sends.back()->start && !sends.front()->is_acknowledged();
   if (!is_retry) return {.witness = sends};
@@ -176,7 +176,7 @@ Story story_of_disorder(const Observation& seen, const OutputRecord& record) {
           {sends.front(), sends.back()}};
 }
 
-Story story_of_stall(const Observation& seen, Time since) {
+Explanation explain_stall(const Observation& seen, Time since) {
   const ProgramStart& last = seen.starts.back();
   if (!seen.request_failure.empty()) return {"its last request " + seen.request_failure + last_line_of(last)};
 
@@ -188,7 +188,7 @@ Story story_of_stall(const Observation& seen, Time since) {
             mistakes::slow_poll.id,
             {evicted[0], evicted[1]}};
   }
-  if (std::optional<Story> error = find_library_error(seen)) return *error;
+  if (std::optional<Explanation> error = find_library_error(seen)) return *error;
 
   const auto restarts = std::ranges::count_if(seen.starts, [&](const ProgramStart& start) { return start.began > since; });
   if (restarts > 2) {
@@ -201,7 +201,7 @@ Story story_of_stall(const Observation& seen, Time since) {
     return {
         fmt::format("it left its group {} times while it ran", leaves.size()), mistakes::slow_poll.id, {leaves[0], leaves[1]}};
 
-  if (std::optional<Story> error = find_forgotten_offset_fetch(seen)) return *error;
+  if (std::optional<Explanation> error = find_forgotten_offset_fetch(seen)) return *error;
 
   const Exchanges turns =
       exchanges_where(seen, [](const Exchange& one) { return one.api == ApiKey::end_txn || one.api == ApiKey::fetch; });
@@ -214,15 +214,15 @@ Story story_of_stall(const Observation& seen, Time since) {
             mistakes::no_recovery.id,
             {failed}};
   }
-  Story story = story_of_standstill(seen, {since, Duration::max()});
-  story.text = "it runs, and has stopped working" + last_line_of(last);
-  return story;
+  Explanation explanation = explain_standstill(seen, {since, Duration::max()});
+  explanation.text = "it runs, and has stopped working" + last_line_of(last);
+  return explanation;
 }
 
-Story story_of_standstill(const Observation& seen, const Standstill& standstill) {
+Explanation explain_standstill(const Observation& seen, const Standstill& standstill) {
   const Exchanges before = exchanges_where(seen, [&](const Exchange& one) { return one.sent <= standstill.began; });
   if (before.empty()) return {};
-  return {"before that it " + deed_in(*before.back()), {}, {before.back()}};
+  return {"before that it " + action_in(*before.back()), {}, {before.back()}};
 }
 
 bool is_input_committed(const Observation& seen, const OutputRecord& record) {
@@ -238,7 +238,7 @@ bool may_be_held(const Observation& seen, const OutputRecord& record) {
 
 const Exchange* last_error_before(const Observation& seen, Time time) {
   const Exchanges failed =
-      exchanges_where(seen, [&](const Exchange& one) { return one.error != ErrorCode::none && one.answered <= time; });
+      exchanges_where(seen, [&](const Exchange& one) { return one.error != ErrorCode::none && one.responded <= time; });
   return failed.empty() ? nullptr : failed.back();
 }
 
@@ -246,7 +246,7 @@ std::string last_line_of(const ProgramStart& start) {
   return start.last_lines.empty() ? "" : "; its last line is " + quoted_bytes(start.last_lines.back(), line_bytes_quoted);
 }
 
-Story responses_to(const Observation& seen, const OutputRecord& record) {
+Explanation responses_to(const Observation& seen, const OutputRecord& record) {
   constexpr std::size_t sends_max = 4;
   Exchanges sends = sends_of(seen, record);
   if (sends.empty()) return {"the client never sent " + quoted_bytes(record.id), mistakes::of_broker.id};
@@ -263,7 +263,7 @@ Story responses_to(const Observation& seen, const OutputRecord& record) {
           mistakes::of_broker.id, sends};
 }
 
-Story last_responses(const Observation& seen) {
+Explanation last_responses(const Observation& seen) {
   if (seen.wire.exchanges.empty()) return {"", mistakes::of_broker.id};
   const Exchange& last = seen.wire.exchanges.back();
   if (is_forgotten_retry(seen, last)) {
@@ -272,17 +272,17 @@ Story last_responses(const Observation& seen) {
             mistakes::forgotten_retry.id,
             {&last}};
   }
-  return {"the client last " + deed_in(last), mistakes::of_broker.id, {&last}};
+  return {"the client last " + action_in(last), mistakes::of_broker.id, {&last}};
 }
 
-std::string deed_in(const Exchange& exchange) {
+std::string action_in(const Exchange& exchange) {
   std::vector<std::string> parts;
-  std::string deed;
+  std::string action;
   switch (exchange.api) {
     case ApiKey::fetch:
       for (const OffsetSpan& span : exchange.offsets)
         parts.push_back(records_text(span.first, span.end - 1) + " of " + span.partition);
-      deed = "fetched " + listed(parts);
+      action = "fetched " + listed(parts);
       break;
     case ApiKey::produce:
       for (const ProducedBatch& batch : exchange.batches) {
@@ -290,32 +290,32 @@ std::string deed_in(const Exchange& exchange) {
         parts.push_back((is_one ? quoted_bytes(batch.records.front().id) : counted(std::ssize(batch.records), "record")) +
                         " to " + batch.partition);
       }
-      deed = "sent " + listed(parts) + (exchange.acks == -1 ? "" : fmt::format(" with acks={}", exchange.acks));
+      action = "sent " + listed(parts) + (exchange.acks == -1 ? "" : fmt::format(" with acks={}", exchange.acks));
       break;
-    case ApiKey::offset_commit: deed = "committed " + offsets_text(exchange.offsets); break;
-    case ApiKey::txn_offset_commit: deed = "added " + offsets_text(exchange.offsets) + " to its transaction"; break;
-    case ApiKey::end_txn: deed = exchange.commits ? "committed its transaction" : "aborted its transaction"; break;
+    case ApiKey::offset_commit: action = "committed " + offsets_text(exchange.offsets); break;
+    case ApiKey::txn_offset_commit: action = "added " + offsets_text(exchange.offsets) + " to its transaction"; break;
+    case ApiKey::end_txn: action = exchange.commits ? "committed its transaction" : "aborted its transaction"; break;
     case ApiKey::list_offsets:
-      deed =
+      action =
           fmt::format("asked where its input {}: {}", exchange.asks_for_end ? "ends" : "begins", offsets_text(exchange.offsets));
       break;
-    case ApiKey::offset_fetch: deed = "asked for its committed offsets"; break;
-    case ApiKey::join_group: deed = "asked to join its group"; break;
-    case ApiKey::leave_group: deed = "left its group"; break;
-    case ApiKey::init_producer_id: deed = "asked for a producer id"; break;
-    default: deed = fmt::format("sent a {} request", to_string(exchange.api)); break;
+    case ApiKey::offset_fetch: action = "asked for its committed offsets"; break;
+    case ApiKey::join_group: action = "asked to join its group"; break;
+    case ApiKey::leave_group: action = "left its group"; break;
+    case ApiKey::init_producer_id: action = "asked for a producer id"; break;
+    default: action = fmt::format("sent a {} request", to_string(exchange.api)); break;
   }
 
-  if (exchange.error != ErrorCode::none) return fmt::format("{}, and was told {}", deed, to_string(exchange.error));
-  return exchange.is_acknowledged() ? deed : deed + ", and got no response";
+  if (exchange.error != ErrorCode::none) return fmt::format("{}, and was told {}", action, to_string(exchange.error));
+  return exchange.is_acknowledged() ? action : action + ", and got no response";
 }
 
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange) {
-  const Time end = exchange.answered.value_or(exchange.sent);
+  const Time end = exchange.responded.value_or(exchange.sent);
   return {.lane = seen.starts[exchange.start].node,
           .begin = exchange.api == ApiKey::fetch ? end : exchange.sent,  // A fetch may have waited long for its records.
           .end = end,
-          .text = deed_in(exchange),
+          .text = action_in(exchange),
           .outcome = exchange.is_acknowledged() ? checkers::Outcome::ok : checkers::Outcome::indefinite,
           .writes = exchange.api == ApiKey::produce,
           .gist = std::string(to_string(exchange.api))};

@@ -16,7 +16,7 @@ namespace faultline::harness {
 /// the whole input.
 inline constexpr std::size_t records_examined_max = 1000;
 
-struct Story {
+struct Explanation {
   std::string text{};  // An optional text such as "it committed offset 20 of in-0, and was killed before ...".
   std::string_view mistake{};  // An id from mistakes.h, or an empty string if no mistake fits.
   std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
@@ -24,16 +24,16 @@ struct Story {
 };
 
 /// Requires: `lost` is not empty.
-Story story_of_loss(const Observation& seen, std::span<const checkers::OutputRecord> lost);
-Story story_of_duplicate(const Observation& seen, const checkers::OutputRecord& record);
+Explanation explain_loss(const Observation& seen, std::span<const checkers::OutputRecord> lost);
+Explanation explain_duplicate(const Observation& seen, const checkers::OutputRecord& record);
 /// Explains a wrong last value, or a record that should not exist, by finding the first input that
 /// was processed twice.
-Story story_of_repetition(const Observation& seen);
-Story story_of_disorder(const Observation& seen, const checkers::OutputRecord& record);
+Explanation explain_repetition(const Observation& seen);
+Explanation explain_disorder(const Observation& seen, const checkers::OutputRecord& record);
 /// Explains why a program made no progress from `since` to the end of the run.
-Story story_of_stall(const Observation& seen, Time since);
+Explanation explain_stall(const Observation& seen, Time since);
 /// Explains a standstill after which the program has made progress again.
-Story story_of_standstill(const Observation& seen, const Standstill& standstill);
+Explanation explain_standstill(const Observation& seen, const Standstill& standstill);
 
 /// Returns whether the offset of the record's input is committed. Returns false if the record does
 /// not quote its input.
@@ -48,11 +48,11 @@ std::string last_line_of(const ProgramStart& start);
 
 /// These report only what was sent and how the brokers responded. They are used when the program is
 /// not the suspect.
-Story responses_to(const Observation& seen, const checkers::OutputRecord& record);
-Story last_responses(const Observation& seen);
+Explanation responses_to(const Observation& seen, const checkers::OutputRecord& record);
+Explanation last_responses(const Observation& seen);
 
 /// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
-std::string deed_in(const Exchange& exchange);
+std::string action_in(const Exchange& exchange);
 /// The result uses the world's clock.
 reports::Operation operation_of(const Observation& seen, const Exchange& exchange);
 

@@ -11,16 +11,16 @@
 namespace faultline::harness {
 
 /// Finds the first protocol error in a run, and names the library. Two other errors are certain
-/// only if they lost a record, so story_of_loss() looks for them: a sequence number that is used
+/// only if they lost a record, so explain_loss() looks for them: a sequence number that is used
 /// twice, and a new epoch within a transaction.
-std::optional<Story> find_library_error(const Observation& seen);
+std::optional<Explanation> find_library_error(const Observation& seen);
 
 /// Finds a running process whose last OffsetFetch failed because the coordinator was unavailable.
-std::optional<Story> find_forgotten_offset_fetch(const Observation& seen);
+std::optional<Explanation> find_forgotten_offset_fetch(const Observation& seen);
 
 /// Finds a forgotten OffsetFetch in librdkafka, where it is an open bug (issue 5586). The bug would
 /// fail the test of every consumer, whatever the program does, and end the search before the
 /// program's own mistakes are found. So it is only a warning.
-std::optional<Story> find_unavoidable_standstill(const Observation& seen);
+std::optional<Explanation> find_unavoidable_standstill(const Observation& seen);
 
 }  // namespace faultline::harness

@@ -32,7 +32,7 @@ bool has_skipped_to(const Observation& seen, const Exchange& lookup, const Offse
   });
 }
 
-bool may_have_taken_effect(const Exchange& exchange) { return exchange.was_carried_out || !exchange.answered; }
+bool may_have_taken_effect(const Exchange& exchange) { return exchange.was_carried_out || !exchange.responded; }
 
 /// Returns whether the transaction of a Produce or a TxnOffsetCommit may have been committed.
 bool may_be_committed(const Observation& seen, const Exchange& part) {
@@ -64,9 +64,9 @@ bool writes_between_commits(const Observation& seen, std::size_t start) {
   return before_commit > 0 || after_commit == 0;
 }
 
-class LossStory {
+class LossExplainer {
  public:
-  LossStory(const Observation& seen, std::span<const OutputRecord> lost)
+  LossExplainer(const Observation& seen, std::span<const OutputRecord> lost)
       : seen_(seen), record_(lost.front()), source_(source_of(seen, record_)), sends_(sends_of(seen, record_)) {
     if (source_ == nullptr) return;
     std::set<std::int64_t> offsets;
@@ -78,12 +78,12 @@ class LossStory {
     for (last_ = source_->offset; offsets.contains(last_ + 1);) ++last_;
   }
 
-  Story tell() {
+  Explanation tell() {
     const Exchanges fetches = fetches_of(seen_, source_);
-    if (!fetches.empty()) story_.witness.push_back(fetches.back());
-    if (!sends_.empty()) story_.witness.push_back(sends_.back());
+    if (!fetches.empty()) explanation_.witness.push_back(fetches.back());
+    if (!sends_.empty()) explanation_.witness.push_back(sends_.back());
     commit_ = find_commit();
-    if (commit_ != nullptr) story_.witness.push_back(commit_);
+    if (commit_ != nullptr) explanation_.witness.push_back(commit_);
     // A process that has skipped to the end of its input commits offsets past records that it never
     // fetched.
     const bool has_committer_read = commit_ != nullptr && std::ranges::count(fetches, commit_->start, &Exchange::start) > 0;
@@ -98,18 +98,18 @@ class LossStory {
     }
     if (!sends_.empty() && sends_.back()->has_acknowledged(*batch_with(*sends_.back(), record_)))
       return after_acknowledgement(*sends_.back());
-    if (std::optional<Story> error = find_library_error(seen_)) return *error;
+    if (std::optional<Explanation> error = find_library_error(seen_)) return *error;
     if (const Exchange* end = find_commit_despite_failure()) {
-      story_.witness.push_back(end);
+      explanation_.witness.push_back(end);
       return with(mistakes::commit_after_failure,
                   seen_.wire.library_text() + " committed a transaction although its send of " + them() + " had failed");
     }
     if (const Exchange* abort = find_abort(fetches)) {
-      story_.witness.push_back(abort);
+      explanation_.witness.push_back(abort);
       return with(mistakes::no_rewind, "it aborted the transaction with " + them() + ", and did not read the input again");
     }
     if (lookup != nullptr) {
-      story_.witness.push_back(lookup);
+      explanation_.witness.push_back(lookup);
       if (had_committed_offset(*lookup))
         return with({}, "it resumed at the end of its input although it had a committed offset, and never processed " + them());
       return with(mistakes::reset_to_latest,
@@ -119,8 +119,8 @@ class LossStory {
   }
 
  private:
-  Story with(const mistakes::Mistake& mistake, std::string text) {
-    return {std::move(text), mistake.id, story_.witness, story_.calls};
+  Explanation with(const mistakes::Mistake& mistake, std::string text) {
+    return {std::move(text), mistake.id, explanation_.witness, explanation_.calls};
   }
   std::string them() const { return source_ != nullptr ? records_text(first_, last_) : quoted_bytes(record_.id); }
 
@@ -129,7 +129,7 @@ class LossStory {
   const Exchange* find_commit() const {
     const Exchanges commits = exchanges_where(seen_, [&](const Exchange& one) { return may_have_moved_offsets(seen_, one); });
     const Exchange* send = sends_.empty() ? nullptr : sends_.back();
-    const bool died_with_it = send == nullptr || (!send->answered && seen_.starts[send->start].ended);
+    const bool died_with_it = send == nullptr || (!send->responded && seen_.starts[send->start].ended);
     const Exchange* found = nullptr;
     for (const Exchange* commit : commits) {
       if (source_ == nullptr && died_with_it) {
@@ -221,7 +221,7 @@ class LossStory {
     return inits.empty() ? nullptr : inits.front();
   }
 
-  Story after_acknowledgement(const Exchange& send) {
+  Explanation after_acknowledgement(const Exchange& send) {
     const ProducedBatch& batch = *batch_with(send, record_);
     if (send.acks != -1) {
       return with(mistakes::weak_acks,
@@ -232,13 +232,13 @@ class LossStory {
     const Exchange* end = end_of_transaction(seen_, send);
     const bool is_committed = end != nullptr && end->commits && end->was_carried_out;
     if (send.traits.is_transactional && !is_committed) {
-      if (end != nullptr) story_.witness.push_back(end);
+      if (end != nullptr) explanation_.witness.push_back(end);
       return with(mistakes::no_rewind,
                   "it wrote " + them() + " in a transaction that was aborted, and did not read the input again");
     }
 
     if (const Exchange* init = find_new_epoch(send)) {
-      story_.witness.push_back(init);
+      explanation_.witness.push_back(init);
       return with(mistakes::commit_after_abort, seen_.wire.library_text() +
                                                     " took a new epoch, which aborted the transaction with " + them() +
                                                     ", and then committed the rest of that transaction");
@@ -253,7 +253,7 @@ class LossStory {
     if (batch.producer_id < 0 || others.empty())
       return with({}, "the cluster acknowledged " + them() + " with acks=all, and does not have it");
 
-    story_.witness.push_back(others.front());
+    explanation_.witness.push_back(others.front());
     return with(mistakes::reused_sequence,
                 fmt::format("{} sent {} to {} with the sequence number {} of an earlier batch, so the broker treated it as a retry",
                             seen_.wire.library_text(), quoted_bytes(record_.id), batch.partition, batch.sequence));
@@ -262,7 +262,7 @@ class LossStory {
   /// A client has a queue for each partition, so the records that are still queued at a commit may
   /// be sent in any order.
   bool was_finished_at_commit(const OutputRecord& output) const {
-    const auto has_its_response = [this](const Exchange* send) { return send->answered && *send->answered <= commit_->sent; };
+    const auto has_its_response = [this](const Exchange* send) { return send->responded && *send->responded <= commit_->sent; };
     return output.topic.empty() || std::ranges::any_of(sends_of(seen_, output), has_its_response);
   }
 
@@ -277,21 +277,21 @@ class LossStory {
 
   /// An earlier process may have marked the record as done before doing the work, for example in a
   /// set of seen ids.
-  std::optional<Story> after_mark(const std::string& missing_step) {
+  std::optional<Explanation> after_mark(const std::string& missing_step) {
     const auto mark = std::ranges::find_if(seen_.calls, [&](const ServerCall& call) {
       const bool is_write = call.kind != nullptr && call.kind->purpose == Purpose::write && call.has_taken_effect;
       return is_write && call.start != commit_->start && !record_.inputs.empty() && call.inputs == record_.inputs;
     });
     if (mark == seen_.calls.end() || !seen_.starts[mark->start].ended) return std::nullopt;
 
-    story_.calls.push_back(&*mark);
+    explanation_.calls.push_back(&*mark);
     return with(mistakes::early_mark, fmt::format("it noted {} in {}, {} before {}, and then skipped it", them(),
                                                   mark->server, how_it_ended(seen_.starts[mark->start]), missing_step));
   }
 
   /// Explains the loss of a record that was meant for a database or a peer.
-  Story after_attempt(const WriteAttempt& attempt) {
-    story_.calls = attempt.calls;
+  Explanation after_attempt(const WriteAttempt& attempt) {
+    explanation_.calls = attempt.calls;
     if (attempt.end == WriteAttempt::End::acknowledged && is_http(*attempt.calls.back()->kind))
       return with(
           {}, fmt::format("{} accepted a call for {} and did not carry it out, as if another call had used its Idempotency-Key",
@@ -305,23 +305,23 @@ class LossStory {
     if (has_tried_first && attempt.end == WriteAttempt::End::failed)
       return with(mistakes::ignored_failure, fmt::format("{}, although its write of {} had failed", commit_text(), them()));
 
-    if (std::optional<Story> marked = after_mark(attempt.missing_step)) return *marked;
+    if (std::optional<Explanation> marked = after_mark(attempt.missing_step)) return *marked;
     if (!start.ended)
       return with(mistakes::ignored_failure, fmt::format("{}, and went on without having written {}", commit_text(), them()));
     return with(mistakes::early_commit,
                 fmt::format("{}, and {} before {}", commit_text(), how_it_ended(start), attempt.missing_step));
   }
 
-  Story after_commit() {
+  Explanation after_commit() {
     const bool has_tried = !sends_.empty() && sends_.back()->start == commit_->start;
-    if (std::optional<Story> marked = has_tried ? std::nullopt : after_mark("it had written its output")) return *marked;
+    if (std::optional<Explanation> marked = has_tried ? std::nullopt : after_mark("it had written its output")) return *marked;
 
     const std::string committed = commit_text();
     const ProgramStart& start = seen_.starts[commit_->start];
-    const bool has_failed = !sends_.empty() && sends_.back()->answered;
+    const bool has_failed = !sends_.empty() && sends_.back()->responded;
     if (commit_->api == ApiKey::txn_offset_commit) return with({}, committed + " in a transaction that did not have " + them());
     if (const Exchange* join = find_join_after_commit(); join != nullptr && sends_.empty() && !seen_.was_cut_off) {
-      story_.witness.push_back(join);
+      explanation_.witness.push_back(join);
       return with(mistakes::commit_on_revoke, committed + " at a rebalance, and never wrote " + them());
     }
     if (!start.ended || has_failed)
@@ -357,7 +357,7 @@ class LossStory {
     return may_have_failed && seen_.wire.traits.contains(ApiKey::produce) ? mistakes::ignored_error : mistakes::Mistake();
   }
 
-  Story without_commit() {
+  Explanation without_commit() {
     const auto ended = std::ranges::find_if(seen_.starts, [](const ProgramStart& start) { return start.ended.has_value(); });
     const bool was_cut_short = ended != seen_.starts.end() && (!ended->exit || ended->terminated);
     if (was_cut_short)
@@ -372,14 +372,14 @@ class LossStory {
   std::int64_t first_ = 0;  // first_ and last_ delimit the lost inputs around source_.
   std::int64_t last_ = 0;
   const Exchange* commit_ = nullptr;
-  Story story_;
+  Explanation explanation_;
 };
 
 }  // namespace
 
-Story story_of_loss(const Observation& seen, std::span<const OutputRecord> lost) {
-  if (std::optional<Story> of_request = explain_lost_request(seen, lost.front())) return *of_request;
-  return LossStory(seen, lost).tell();
+Explanation explain_loss(const Observation& seen, std::span<const OutputRecord> lost) {
+  if (std::optional<Explanation> of_request = explain_lost_request(seen, lost.front())) return *of_request;
+  return LossExplainer(seen, lost).tell();
 }
 
 }  // namespace faultline::harness

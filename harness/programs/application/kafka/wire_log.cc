@@ -48,7 +48,7 @@ Time WireLog::last_transfer() const {
   Time last{};
   for (const Exchange& exchange : exchanges) {
     if (exchange.api == ApiKey::produce || exchange.api == ApiKey::fetch)
-      last = std::max(last, exchange.answered.value_or(exchange.sent));
+      last = std::max(last, exchange.responded.value_or(exchange.sent));
   }
   return last;
 }
@@ -236,7 +236,7 @@ void WireLog::read_batch_errors(Exchange& exchange, const Message& response) con
 }
 
 void WireLog::read_delivery(Exchange& exchange, const Message& response, Time now) {
-  exchange.answered = now;
+  exchange.responded = now;
   exchange.error = first_error(exchange.api, response);
   if (exchange.api == ApiKey::produce) read_batch_errors(exchange, response);
   if (exchange.error != ErrorCode::none) return;

@@ -49,7 +49,7 @@ struct Exchange {
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
-  std::optional<Time> answered{};  // The time at which the program received the response.
+  std::optional<Time> responded{};  // The time at which the program received the response.
   bool was_carried_out = false;  // Whether the broker responded without an error, even if the program never received that response.
   protocol::ErrorCode error{};  // The first error code in the response that the program received.
   RequestTraits traits{};
@@ -61,9 +61,9 @@ struct Exchange {
   bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
 
   bool is_commit() const { return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit; }
-  bool is_acknowledged() const { return (answered || acks == 0) && error == protocol::ErrorCode::none; }
+  bool is_acknowledged() const { return (responded || acks == 0) && error == protocol::ErrorCode::none; }
   bool has_acknowledged(const ProducedBatch& batch) const {
-    return (answered || acks == 0) && batch.error == protocol::ErrorCode::none;
+    return (responded || acks == 0) && batch.error == protocol::ErrorCode::none;
   }
 };
 

@@ -121,9 +121,9 @@ Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Prog
   return step;
 }
 
-const Result<ServerData>& data_after_setup(const Scenario& drawn) {
+const Result<ServerData>& data_after_setup(const Scenario& sampled) {
   // The form of the input changes from run to run, and the set-up does not depend on it.
-  std::vector<Program> programs = spec_of(drawn).programs;
+  std::vector<Program> programs = spec_of(sampled).programs;
   for (Program& program : programs) {
     program.input_time.reset();
     program.input_transactions = program.input_gaps = false;

@@ -25,6 +25,6 @@ Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Prog
 
 /// The result is cached in this process and its forks. Requires: the scenario was sampled.
 /// Errors, each with the message of the server or the command: invalid_argument; unreachable; those of Machine.
-const Result<ServerData>& data_after_setup(const Scenario& drawn);
+const Result<ServerData>& data_after_setup(const Scenario& sampled);
 
 }  // namespace faultline::harness

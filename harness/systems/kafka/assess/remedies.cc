@@ -83,10 +83,10 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
 }  // namespace
 
 Result<std::vector<Change>> RemedySearch::find(const FaultRow& row, Column column) {
-  std::vector<Measured> by_harm = row.runs;
-  std::ranges::sort(by_harm, {}, [&](const Measured& run) { return std::pair(-run[column], run.seed); });
+  std::vector<Measured> by_impact = row.runs;
+  std::ranges::sort(by_impact, {}, [&](const Measured& run) { return std::pair(-run[column], run.seed); });
   Cell cell{row, column, {}};
-  for (const Measured& run : by_harm) cell.seeds.push_back(run.seed);
+  for (const Measured& run : by_impact) cell.seeds.push_back(run.seed);
 
   // Another cell's remedy is tried only if it consists of this cell's candidates. An unrelated
   // change could help by chance, because any change alters the timing of a run.
@@ -124,10 +124,10 @@ Result<std::vector<Change>> RemedySearch::search(const Cell& cell) {
 
 bool RemedySearch::is_good(const Cell& cell, const Measured& run) const {
   const auto is_fine = [&](Column other) {
-    const bool counts_new_harm = !is_outage(other) && other != Column::redelivered && !standard_.is_bad(cell.row, other);
-    return (other != cell.column && !counts_new_harm) || run[other] <= standard_.bound(*cell.row.fault, other);
+    const bool counts_new_impact = !is_outage(other) && other != Column::redelivered && !standard_.is_bad(cell.row, other);
+    return (other != cell.column && !counts_new_impact) || run[other] <= standard_.bound(*cell.row.fault, other);
   };
-  return run.trouble.empty() && std::ranges::all_of(all_columns, is_fine);
+  return run.failure_reason.empty() && std::ranges::all_of(all_columns, is_fine);
 }
 
 // The first run of each remedy is made now, so that all workers have something to do.

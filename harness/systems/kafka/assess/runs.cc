@@ -12,12 +12,12 @@
 
 namespace faultline::harness::assess {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, trouble)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, failure_reason)
 
 namespace {
 
 // A safety violation does not count as a problem here, because the metrics measure its impact.
-std::string trouble_of(const RunResult& result) {
+std::string failure_reason_of(const RunResult& result) {
   for (const checkers::Finding& finding : result.findings) {
     if (checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety)
       return finding.anomaly + ": " + to_text(finding.sentence, result.history);
@@ -26,23 +26,23 @@ std::string trouble_of(const RunResult& result) {
   // Only the first fault must be injected. A later step of a sequence may find no target, such as
   // the leader of a leaderless partition.
   const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
-  const auto first = std::ranges::find_if(result.drawn.faults, is_main);
-  if (first == result.drawn.faults.end()) return "";
+  const auto first = std::ranges::find_if(result.sampled.faults, is_main);
+  if (first == result.sampled.faults.end()) return "";
   return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0 ? "" : "the fault was not injected";
 }
 
 Measured measured_in(const RunResult& result) {
-  Measured measured{.seed = result.seed, .trouble = trouble_of(result)};
+  Measured measured{.seed = result.seed, .failure_reason = failure_reason_of(result)};
   for (const checkers::AnomalyCount& count : result.counts) measured.rules.push_back(count.anomaly);
   std::uint64_t failed = 0;
   for (const checkers::LogOperation& operation : result.history.operations) {
-    const bool is_of_workload = operation.invoked < Time(result.drawn.duration);
+    const bool is_of_workload = operation.invoked < Time(result.sampled.duration);
     if (is_of_workload && operation.told() != checkers::Outcome::ok) failed += result.history.sent_by(operation).size();
   }
-  const checkers::Harm& harm = result.log.harm;
+  const checkers::Impact& impact = result.log.impact;
   const checkers::Service service = result.service.value_or(checkers::Service());
   const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };
-  measured.values = {count(harm.gone()), count(service.duplicated),  count(service.reordered), count(service.redelivered),
+  measured.values = {count(impact.gone()), count(service.duplicated),  count(service.reordered), count(service.redelivered),
                      count(failed),      service.write_outage / 1ms, service.read_outage / 1ms};
   measured.latency_us = service.produce_latency.median / 1us;
   return measured;
@@ -82,9 +82,9 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
     return nlohmann::json(measured_in(run_scenario(missing[i].scenario, missing[i].seed))).dump();
   };
   const PoolEvents events{
-      .on_answer = [&](std::uint64_t i, const std::string& answer) { known_[missing[i].key] = nlohmann::json::parse(answer); },
+      .on_result = [&](std::uint64_t i, const std::string& response) { known_[missing[i].key] = nlohmann::json::parse(response); },
       .on_crash = [&](std::uint64_t i,
-                      const std::string&) { known_[missing[i].key] = {.seed = missing[i].seed, .trouble = "crash"}; },
+                      const std::string&) { known_[missing[i].key] = {.seed = missing[i].seed, .failure_reason = "crash"}; },
       .on_tick = [&] { is_stopped = !goes_on_(count()); },
       .enough = [&] { return is_stopped; },
       .quiet = true};

@@ -36,7 +36,7 @@ struct Measured {
   std::array<std::int64_t, all_columns.size()> values{};
   std::int64_t latency_us = 0;       // The median latency of a send.
   std::vector<std::string> rules{};  // The broken rules, including tolerated ones.
-  std::string trouble{};             // Why the measurements are incomplete. Empty if they are complete.
+  std::string failure_reason{};             // Why the measurements are incomplete. Empty if they are complete.
 
   std::int64_t operator[](Column column) const { return values[static_cast<std::size_t>(column)]; }
 };

@@ -210,7 +210,7 @@ class FaultPlanner {
 }  // namespace
 
 bool StandardFault::has_step(FaultKind kind) const { return std::ranges::count(steps, kind, &FaultStep::kind) > 0; }
-bool StandardFault::strikes_controller() const { return std::ranges::count(steps, controller, &FaultStep::node) > 0; }
+bool StandardFault::hits_controller() const { return std::ranges::count(steps, controller, &FaultStep::node) > 0; }
 
 std::span<const StandardFault> standard_faults() {
   static const std::vector<StandardFault> faults = make_standard_faults();

@@ -47,7 +47,7 @@ struct StandardFault {
 
   bool allows_failover() const { return shape != Shape::all && shape != Shape::sequence; }
   bool has_step(FaultKind kind) const;
-  bool strikes_controller() const;
+  bool hits_controller() const;
 };
 
 std::span<const StandardFault> standard_faults();

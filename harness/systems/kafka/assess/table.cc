@@ -43,8 +43,8 @@ const Measured& FaultRow::worst(Column column) const {
   return *std::ranges::max_element(runs, {}, [&](const Measured& run) { return run[column]; });
 }
 
-const Measured* FaultRow::troubled() const {
-  const auto found = std::ranges::find_if(runs, [](const Measured& run) { return !run.trouble.empty(); });
+const Measured* FaultRow::first_aborted() const {
+  const auto found = std::ranges::find_if(runs, [](const Measured& run) { return !run.failure_reason.empty(); });
   return found == runs.end() ? nullptr : &*found;
 }
 
@@ -75,14 +75,14 @@ Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const F
   std::vector<const StandardFault*> faults;
   for (const StandardFault& fault : fault_combinations()) faults.push_back(&fault);
   std::vector<FaultRow> tried = TRY(measure_rows(runs, setup, faults, {seed, seed}));
-  std::erase_if(tried, [](const FaultRow& row) { return row.troubled() != nullptr; });
+  std::erase_if(tried, [](const FaultRow& row) { return row.first_aborted() != nullptr; });
   std::ranges::sort(tried, {}, [](const FaultRow& row) { return std::pair(row.fault->steps.size(), row.fault->name); });
 
   Hunt hunt{std::ssize(tried), {}};
   for (const Column column : {Column::lost, Column::duplicated, Column::reordered}) {
-    const auto shows_harm = [&](const FaultRow& row) { return row.worst(column)[column] > 0; };
-    const auto is_known = [&](const FaultRow& row) { return row.fault->allows_failover() && shows_harm(row); };
-    const auto found = std::ranges::find_if(tried, shows_harm);
+    const auto shows_impact = [&](const FaultRow& row) { return row.worst(column)[column] > 0; };
+    const auto is_known = [&](const FaultRow& row) { return row.fault->allows_failover() && shows_impact(row); };
+    const auto found = std::ranges::find_if(tried, shows_impact);
     if (found == tried.end() || std::ranges::any_of(table, is_known)) continue;
     if (std::ranges::count(hunt.found, found->fault) == 0) hunt.found.push_back(found->fault);
   }

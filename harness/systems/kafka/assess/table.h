@@ -19,7 +19,7 @@ struct FaultRow {
   /// Returns the first run with the highest value in `column`.
   const Measured& worst(Column column) const;
   /// Returns a run whose measurements are incomplete, or nullptr if there is none.
-  const Measured* troubled() const;
+  const Measured* first_aborted() const;
 };
 
 /// Defines which values are bad. In a column that counts records, any value above zero is bad.

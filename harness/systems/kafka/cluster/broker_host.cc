@@ -56,7 +56,7 @@ void BrokerHost::run(Env& env) {
   if (ended) ended = serve(env, stop);
   if (!ended) {
     if (ended.error() == Errc::cancelled) return;
-    judge_end(ended.error());
+    check_end(ended.error());
     if (ended.error() == Errc::corrupt) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
     const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
@@ -101,7 +101,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     look_ = &look;
     broker.quorum().on_rejection([this, told = false](const Error& why) mutable {
       if (!std::exchange(told, true))
-        state_.surprise(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
+        state_.unexpected_error(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
     });
     histories_.watch(name(), broker.quorum());
     if (!state_.checks_invariants()) return;
@@ -184,13 +184,13 @@ void BrokerHost::replace_disk() {
 // A broker may exit because of a disk fault. Its error must then either be marked as injected, or
 // report corruption that a fault or a planted bug in this run can have caused. Any other error is
 // unexpected.
-void BrokerHost::judge_end(const Error& error) {
+void BrokerHost::check_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
   const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
   const bool damaged =
-      !scenario.bugs.empty() || state_.damage.struck_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
+      !scenario.bugs.empty() || state_.damage.affected_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && error == Errc::corrupt)) return;
-  state_.surprise(name(), "broker-ended/" + std::string(to_string(error.code)), "the broker ended: " + to_string(error));
+  state_.unexpected_error(name(), "broker-ended/" + std::string(to_string(error.code)), "the broker ended: " + to_string(error));
 }
 
 void BrokerHost::tick() {
@@ -199,7 +199,7 @@ void BrokerHost::tick() {
 
   if (state_.checks_invariants()) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
-    state_.surprise(name(), "unknown-metadata-version",
+    state_.unexpected_error(name(), "unknown-metadata-version",
                     "the cluster uses a level of metadata.version that this broker does not know");
   }
   if (lacks_directory() && state_.now() >= second_fails_until_) return stop(operator_delay);

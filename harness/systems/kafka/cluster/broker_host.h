@@ -83,7 +83,7 @@ class BrokerHost {
   Result<> serve(Env& env, Event& stop);
   Result<> mount_second_disk(Env& env);
   std::string second_root() const;
-  void judge_end(const Error& error);
+  void check_end(const Error& error);
   void replace_disk();
 
   // Constant after construction.

@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-Uuid draw_id(const RandomSource& source, std::string_view name) {
+Uuid sample_id(const RandomSource& source, std::string_view name) {
   RandomStream random = source.stream(name);
   const std::uint64_t high = random.next();
   const std::uint64_t low = random.next();
@@ -72,18 +72,18 @@ class Plan {
     BrokerConfig& config = server.config;
     const char* broker_roles = is_voter(server.name) ? "broker,controller" : "broker";
     config.process_roles = is_broker(server.name) ? broker_roles : "controller";
-    config.cluster_id = to_string(draw_id(ids_, "cluster"));
-    std::ranges::copy(draw_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
+    config.cluster_id = to_string(sample_id(ids_, "cluster"));
+    std::ranges::copy(sample_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
     if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
     StorageFormat& format = server.format.emplace();
     format.node_id = config.node_id;
     format.cluster_id = config.cluster_id;
-    format.directory_id = draw_id(ids_, server.name);
+    format.directory_id = sample_id(ids_, server.name);
     std::vector<raft::Voter> voters;
     for (const std::string& voter : voters_) {
       std::string& all = config.controller_quorum_bootstrap_servers;
       all += (all.empty() ? "" : ",") + std::to_string(server_id(voter)) + "@" + quorum_address(voter);
-      voters.push_back({.key = replica_key(server_id(voter), draw_id(ids_, voter)), .endpoint = quorum_address(voter)});
+      voters.push_back({.key = replica_key(server_id(voter), sample_id(ids_, voter)), .endpoint = quorum_address(voter)});
     }
     if (is_voter(server.name)) format.voters = raft::VoterSet(std::move(voters));
   }

@@ -52,7 +52,7 @@ class ProgramBrokers final : public KafkaDeployment {
   void check() override {
     servers_.check();
     if (!are_ready_) return;
-    judge(state_, {.clients = *clients_,
+    collect_findings(state_, {.clients = *clients_,
                    .retention = retention_,
                    .not_converged = {},
                    .core_failure = {},
@@ -60,7 +60,7 @@ class ProgramBrokers final : public KafkaDeployment {
                    .set_up = is_set_up_});
   }
 
-  void report_surprises() override { harness::report_surprises(state_); }
+  void report_unexpected_errors() override { harness::report_unexpected_errors(state_); }
   void on_fault(const FaultSpec& fault, const std::string& node) override { servers_.on_fault(fault, node); }
   std::vector<reports::Row> status() const override { return servers_.status(); }
 

@@ -54,7 +54,7 @@ class ClusterObserver {
   std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // The log end offset for each (partition, node).
   // The recorded data.
   TopicNames topics_;
-  reports::LogStory log_;
+  reports::LogTimeline log_;
   TransactionObserver transactions_;
   std::vector<reports::Mark> marks_;
   reports::Plot lag_{"Replication lag", "records behind the leader", {"in-sync replicas", "all replicas"}};

@@ -22,7 +22,7 @@ namespace faultline::harness {
 namespace {
 
 // Describes the effect of a disk fault on one file. Returns an empty string for other faults.
-std::string_view disk_harm_of(sim::FaultKind kind) {
+std::string_view disk_impact_of(sim::FaultKind kind) {
   switch (kind) {
     case sim::FaultKind::read_error: return "could not read ";
     case sim::FaultKind::write_error: return "could not write ";
@@ -94,17 +94,17 @@ class EventSources {
     const std::vector<sim::FaultEvent>& events = world_->faults().events();
     for (; faults_seen_ < events.size(); ++faults_seen_) {
       const sim::FaultEvent& event = events[faults_seen_];
-      const std::string harm(disk_harm_of(event.kind));
-      if (harm.empty()) continue;
+      const std::string impact(disk_impact_of(event.kind));
+      if (impact.empty()) continue;
       const std::string& node = world_->name_of(event.node);
       const std::string kind = "disk." + std::string(sim::to_string(event.kind));
       const std::string directory = event.detail.substr(0, event.detail.find('/'));
       if (!parse_partition_directory(directory)) {
-        tell_({kind, node, harm + event.detail, {about::quorum()}});
+        tell_({kind, node, impact + event.detail, {about::quorum()}});
         continue;
       }
       const bool of_segment = event.detail.find(".log") != std::string::npos;
-      tell_({of_segment ? kind + ".segment" : kind, node, harm + (of_segment ? "the log of " + directory : event.detail),
+      tell_({of_segment ? kind + ".segment" : kind, node, impact + (of_segment ? "the log of " + directory : event.detail),
              about::log_of(directory)});
       if (of_segment && event.kind == sim::FaultKind::sync_error) partitions_.sync_failed(node, directory);
     }
@@ -132,8 +132,8 @@ class EventSources {
 
 }  // namespace
 
-reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Scenario& drawn) const {
-  const auto sources = std::make_shared<EventSources>(drawn.duration, options.on_event);  // The listeners share ownership of the event sources.
+reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Scenario& sampled) const {
+  const auto sources = std::make_shared<EventSources>(sampled.duration, options.on_event);  // The listeners share ownership of the event sources.
   options.on_built = [sources, earlier = options.on_built](sim::World& world, Deployment& deployment) {
     if (earlier) earlier(world, deployment);
     sources->attach(world, KafkaDeployment::of(deployment).broker_on);

@@ -49,8 +49,8 @@ void add_coordination(reports::Diagram& diagram, const checkers::LogHistory& his
   std::string group = reports::group_of(finding);
   const bool has_one_group = history.groups.size() == 2;  // The first entry is the empty group name.
   if (finding.variant == group_behind && has_one_group) group = history.groups.back();
-  diagram.group = reports::group_story(diagram, history, group, finding.subject.name);
-  diagram.transactions = reports::transaction_story(std::move(diagram.transactions), history, finding, found_at);
+  diagram.group = reports::group_timeline(diagram, history, group, finding.subject.name);
+  diagram.transactions = reports::transaction_timeline(std::move(diagram.transactions), history, finding, found_at);
 }
 
 // Where a group or a transaction has failed, the replicas matter only if one of them has lost records.
@@ -98,7 +98,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
       diagram.log.offsets = {offset};
 
     const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
-    if (spec_of(run.drawn).programs.empty()) {
+    if (spec_of(run.sampled).programs.empty()) {
       add_coordination(diagram, run.history, finding, found_at);
     } else {
       diagram.transactions = {};  // A program's witness is not part of a history.

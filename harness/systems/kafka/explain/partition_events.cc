@@ -29,36 +29,36 @@ bool PartitionEvents::Lasting::is_due(bool holds, Time now) {
   return holds && now - *since >= lasting_time && !std::exchange(told, true);
 }
 
-void PartitionEvents::say(std::string kind, Weight weight, const Story& story, std::string node, std::string text,
+void PartitionEvents::say(std::string kind, Weight weight, const Timeline& timeline, std::string node, std::string text,
                           RunEvent::Role role) const {
-  tell_({std::move(kind), std::move(node), std::move(text), about::log_of(story.name), weight, role});
+  tell_({std::move(kind), std::move(node), std::move(text), about::log_of(timeline.name), weight, role});
 }
 
 void PartitionEvents::started(const std::string& node) {
-  for (auto& [id, story] : stories_) {
-    const auto replica = story.replicas.find(node);
-    if (replica != story.replicas.end()) replica->second = {.copy = replica->second.copy, .restarted = true};
+  for (auto& [id, timeline] : timelines_) {
+    const auto replica = timeline.replicas.find(node);
+    if (replica != timeline.replicas.end()) replica->second = {.copy = replica->second.copy, .restarted = true};
   }
 }
 
 void PartitionEvents::ended(const std::string& node, bool role_matters) {
-  for (const auto& [id, story] : stories_) {
-    const auto replica = story.replicas.find(node);
-    if (replica == story.replicas.end() || replica->second.restarted) continue;
+  for (const auto& [id, timeline] : timelines_) {
+    const auto replica = timeline.replicas.find(node);
+    if (replica == timeline.replicas.end() || replica->second.restarted) continue;
     const Copy& copy = replica->second.copy;
     if (copy.end > copy.durable) {
-      say("replica.unsynced", routine, story, node,
-          fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), story.name),
+      say("replica.unsynced", routine, timeline, node,
+          fmt::format(" with {} of {} unsynced", counted(copy.end - copy.durable, "record"), timeline.name),
           RunEvent::Role::circumstance);
-    } else if (role_matters && copy.leads && story.replicas.size() > 1) {
-      say("replica.was_leader", routine, story, node, " while it led " + story.name, RunEvent::Role::circumstance);
+    } else if (role_matters && copy.leads && timeline.replicas.size() > 1) {
+      say("replica.was_leader", routine, timeline, node, " while it led " + timeline.name, RunEvent::Role::circumstance);
     }
   }
 }
 
 void PartitionEvents::sync_failed(const std::string& node, const std::string& partition) {
-  for (auto& [id, story] : stories_) {
-    if (story.name == partition) story.replicas[node].sync_failed = true;
+  for (auto& [id, timeline] : timelines_) {
+    if (timeline.name == partition) timeline.replicas[node].sync_failed = true;
   }
 }
 
@@ -68,9 +68,9 @@ void PartitionEvents::check(Broker& broker, Time now) {
 
   const std::string node = broker_called(broker.node_id());
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
-    Story& story = stories_[partition->id()];
-    story.name = partition->name();
-    Replica& replica = story.replicas[node];
+    Timeline& timeline = timelines_[partition->id()];
+    timeline.name = partition->name();
+    Replica& replica = timeline.replicas[node];
     const bool follows = partition->following() != nullptr;
     const auto aborts = static_cast<std::int64_t>(partition->log().producers().transactions().aborted_count());
     const Copy copy{partition->log_end_offset(),  partition->log().durable_end(),
@@ -80,14 +80,14 @@ void PartitionEvents::check(Broker& broker, Time now) {
 
     Copy before = std::exchange(replica.copy, copy);
     if (std::exchange(replica.restarted, false)) {
-      check_return(story, node, before, copy);
+      check_return(timeline, node, before, copy);
       before = {.end = copy.end, .durable = copy.durable, .watermark = copy.watermark, .start = copy.start};
     }
 
-    check_log(story, node, before, copy);
-    if (copy.leads) check_leader(story, node, before, copy);
-    if (copy.leads && copy.epoch == story.led_epoch && copy.end > before.end) check_appends(story, node, *partition, before.end);
-    if (follows) check_follower(story, broker.node_id(), before, now);
+    check_log(timeline, node, before, copy);
+    if (copy.leads) check_leader(timeline, node, before, copy);
+    if (copy.leads && copy.epoch == timeline.led_epoch && copy.end > before.end) check_appends(timeline, node, *partition, before.end);
+    if (follows) check_follower(timeline, broker.node_id(), before, now);
   }
 }
 
@@ -103,132 +103,132 @@ void PartitionEvents::check_metadata(const metadata::ClusterImage& image) {
   }
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
-      Story& story = stories_[{id, record.partition}];
-      story.name = to_string(TopicPartition{topic.name, record.partition});
-      if (story.decided.replicas.size() > 1) check_decision(story, record, image);
-      story.decided = record;
+      Timeline& timeline = timelines_[{id, record.partition}];
+      timeline.name = to_string(TopicPartition{topic.name, record.partition});
+      if (timeline.decided.replicas.size() > 1) check_decision(timeline, record, image);
+      timeline.decided = record;
     }
   }
 }
 
-void PartitionEvents::check_decision(Story& story, const metadata::PartitionRecord& record,
+void PartitionEvents::check_decision(Timeline& timeline, const metadata::PartitionRecord& record,
                                      const metadata::ClusterImage& image) const {
-  const metadata::PartitionRecord& before = story.decided;
+  const metadata::PartitionRecord& before = timeline.decided;
   if (record.leader == metadata::no_broker) {
-    if (before.leader != record.leader) say("partition.leaderless", routine, story, {}, story.name + " had no leader");
+    if (before.leader != record.leader) say("partition.leaderless", routine, timeline, {}, timeline.name + " had no leader");
     return;
   }
 
   if (record.leader != before.leader && !among(before.isr, record.leader)) {
     if (!among(before.elr, record.leader))
-      say("partition.unclean_election", alarming, story, broker_called(record.leader),
-          "was elected for " + story.name + " although it was not in sync");
+      say("partition.unclean_election", alarming, timeline, broker_called(record.leader),
+          "was elected for " + timeline.name + " although it was not in sync");
     return;
   }
 
   if (record.isr.size() == 1 && before.isr.size() > 1) {
-    return say("isr.alone", notable, story, broker_called(record.isr.front()),
-               "was the only replica of " + story.name + " in sync");
+    return say("isr.alone", notable, timeline, broker_called(record.isr.front()),
+               "was the only replica of " + timeline.name + " in sync");
   }
 
   for (const std::int32_t id : before.isr) {
-    if (!among(record.isr, id)) say("isr.left", routine, story, broker_called(id), "left the in-sync set of " + story.name);
+    if (!among(record.isr, id)) say("isr.left", routine, timeline, broker_called(id), "left the in-sync set of " + timeline.name);
   }
   for (const std::int32_t id : record.isr) {
     if (among(before.isr, id)) continue;
-    const std::string oddity = lacking(story.committed - story.replicas[broker_called(id)].copy.end) +
+    const std::string oddity = lacking(timeline.committed - timeline.replicas[broker_called(id)].copy.end) +
                                (image.active(id) ? "" : ", although it was fenced");
-    say("isr.joined", oddity.empty() ? routine : alarming, story, broker_called(id),
-        "joined the in-sync set of " + story.name + oddity);
+    say("isr.joined", oddity.empty() ? routine : alarming, timeline, broker_called(id),
+        "joined the in-sync set of " + timeline.name + oddity);
   }
 }
 
-void PartitionEvents::check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
+void PartitionEvents::check_return(const Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const {
   if (copy.end < before.end) {
     const std::int64_t synced = before.durable - copy.end;
-    const std::int64_t committed = std::min(before.end, story.committed) - copy.end;
+    const std::int64_t committed = std::min(before.end, timeline.committed) - copy.end;
     std::string of_them;
     if (synced > 0) {
       of_them = fmt::format(", of which it had counted {} as synced", synced);
     } else if (committed > 0) {
       of_them = fmt::format(", {} of them committed", committed);
     }
-    say("replica.back_with_less", of_them.empty() ? notable : alarming, story, node,
-        fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), story.name, of_them));
+    say("replica.back_with_less", of_them.empty() ? notable : alarming, timeline, node,
+        fmt::format("came back without {} at the end of {}{}", counted(before.end - copy.end, "record"), timeline.name, of_them));
   } else if (copy.aborts < before.aborts) {
-    say("replica.forgot_aborts", alarming, story, node,
+    say("replica.forgot_aborts", alarming, timeline, node,
         fmt::format("came back, and had forgotten {} of {}", counted(before.aborts - copy.aborts, "aborted transaction"),
-                    story.name));
+                    timeline.name));
   } else if (copy.durable > before.durable) {
-    say("replica.back_with_unsynced", notable, story, node,
+    say("replica.back_with_unsynced", notable, timeline, node,
         fmt::format("came back, found {} of {}, and counted the log as durable",
-                    counted(copy.durable - before.durable, "unsynced record"), story.name));
+                    counted(copy.durable - before.durable, "unsynced record"), timeline.name));
   } else {
-    say("replica.back", routine, story, node, "came back");
+    say("replica.back", routine, timeline, node, "came back");
   }
 }
 
-void PartitionEvents::check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
-  if (copy.durable > before.durable && std::exchange(story.replicas[node].sync_failed, false)) {
-    say("replica.ignored_failed_sync", alarming, story, node,
-        fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", story.name, copy.durable));
+void PartitionEvents::check_log(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const {
+  if (copy.durable > before.durable && std::exchange(timeline.replicas[node].sync_failed, false)) {
+    say("replica.ignored_failed_sync", alarming, timeline, node,
+        fmt::format("went on after the failed sync, and counted {} as durable up to offset {}", timeline.name, copy.durable));
   }
   if (copy.end >= before.end || copy.leads || before.start == before.end) return;
   // Below the high watermark, a replica may still hold a deposed leader's records, unless the
   // replica is eligible for election.
   const auto is_this = [&](std::int32_t id) { return broker_called(id) == node; };
-  const bool counts = std::ranges::any_of(story.decided.isr, is_this) || std::ranges::any_of(story.decided.elr, is_this);
-  const std::int64_t committed = std::min(before.end, counts ? story.committed : before.watermark) - copy.end;
-  say("replica.truncated", committed > 0 ? alarming : notable, story, node,
-      fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), story.name,
+  const bool counts = std::ranges::any_of(timeline.decided.isr, is_this) || std::ranges::any_of(timeline.decided.elr, is_this);
+  const std::int64_t committed = std::min(before.end, counts ? timeline.committed : before.watermark) - copy.end;
+  say("replica.truncated", committed > 0 ? alarming : notable, timeline, node,
+      fmt::format("cut {} off its log of {}, back to offset {}{}{}", counted(before.end - copy.end, "record"), timeline.name,
                   copy.end, committed > 0 && copy.end == before.watermark ? " (its own high watermark)" : "",
                   committed > 0 ? fmt::format(", {} of them committed", committed) : ""));
 }
 
-void PartitionEvents::check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const {
-  const bool replicated = story.decided.replicas.size() > 1;
-  if (copy.epoch < story.led_epoch) return;
+void PartitionEvents::check_leader(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const {
+  const bool replicated = timeline.decided.replicas.size() > 1;
+  if (copy.epoch < timeline.led_epoch) return;
   if (!before.leads || before.epoch != copy.epoch) {
-    const bool again = std::exchange(story.led_epoch, copy.epoch) == copy.epoch;
-    const std::string oddity = (again ? ", the same epoch as before" : "") + lacking(story.committed - copy.end);
+    const bool again = std::exchange(timeline.led_epoch, copy.epoch) == copy.epoch;
+    const std::string oddity = (again ? ", the same epoch as before" : "") + lacking(timeline.committed - copy.end);
     if (replicated && (copy.epoch > 0 || again))
-      say("leader.began", oddity.empty() ? notable : alarming, story, node,
-          fmt::format("began to lead {} at offset {} in leader epoch {}{}", story.name, copy.end, copy.epoch, oddity));
-    story.committed = std::min(story.committed, copy.end);
+      say("leader.began", oddity.empty() ? notable : alarming, timeline, node,
+          fmt::format("began to lead {} at offset {} in leader epoch {}{}", timeline.name, copy.end, copy.epoch, oddity));
+    timeline.committed = std::min(timeline.committed, copy.end);
   }
-  if (copy.watermark <= story.committed) return;
-  const std::int32_t epoch = story.decided.partition_epoch;
-  if (replicated && story.decided.isr.size() == 1 && std::exchange(story.alone_epoch, epoch) != epoch) {
-    say("leader.committed_alone", notable, story, node,
-        fmt::format("committed records of {} alone, from offset {} on", story.name, story.committed));
+  if (copy.watermark <= timeline.committed) return;
+  const std::int32_t epoch = timeline.decided.partition_epoch;
+  if (replicated && timeline.decided.isr.size() == 1 && std::exchange(timeline.alone_epoch, epoch) != epoch) {
+    say("leader.committed_alone", notable, timeline, node,
+        fmt::format("committed records of {} alone, from offset {} on", timeline.name, timeline.committed));
   }
-  story.committed = copy.watermark;
+  timeline.committed = copy.watermark;
 }
 
-void PartitionEvents::check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const {
-  for (RunEvent& event : story.transactions.appended(story.name, partition.log().producers(), from)) {
+void PartitionEvents::check_appends(Timeline& timeline, const std::string& node, const Partition& partition, std::int64_t from) const {
+  for (RunEvent& event : timeline.transactions.appended(timeline.name, partition.log().producers(), from)) {
     event.node = node;
     tell_(std::move(event));
   }
 }
 
-void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const {
-  const auto leader = story.replicas.find(broker_called(story.decided.leader));
-  if (leader == story.replicas.end()) return;
+void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, const Copy& before, Time now) const {
+  const auto leader = timeline.replicas.find(broker_called(timeline.decided.leader));
+  if (leader == timeline.replicas.end()) return;
 
   const std::string node = broker_called(broker);
-  Replica& replica = story.replicas[node];
+  Replica& replica = timeline.replicas[node];
   const std::int64_t end = replica.copy.end;
   if (replica.copy.epoch != before.epoch && replica.copy.epoch > 0) {
-    say("follower.began", routine, story, node,
-        fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, story.name, end));
+    say("follower.began", routine, timeline, node,
+        fmt::format("began to follow in leader epoch {}, with {} up to offset {}", replica.copy.epoch, timeline.name, end));
   }
 
-  const bool in_sync = among(story.decided.isr, broker);
+  const bool in_sync = among(timeline.decided.isr, broker);
   const bool copies = end != before.end || end == leader->second.copy.end;
   if (replica.stuck.is_due(!copies, now)) {
-    say("follower.stuck", in_sync ? alarming : notable, story, node,
-        fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, story.name,
+    say("follower.stuck", in_sync ? alarming : notable, timeline, node,
+        fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end, timeline.name,
                     in_seconds(now - *replica.stuck.since), leader->second.copy.end,
                     in_sync ? ", and still counted as in sync" : ""),
         RunEvent::Role::stall);
@@ -236,9 +236,9 @@ void PartitionEvents::check_follower(Story& story, std::int32_t broker, const Co
 
   const bool keeps_up = in_sync || copies;
   const bool stays_out = !in_sync && replica.copy.epoch == before.epoch;
-  if (keeps_up && replica.shut_out.is_due(stays_out, now) && end >= story.committed) {
-    say("follower.shut_out", notable, story, node,
-        fmt::format("had caught up on {}, and was not let back into the in-sync set", story.name), RunEvent::Role::stall);
+  if (keeps_up && replica.shut_out.is_due(stays_out, now) && end >= timeline.committed) {
+    say("follower.shut_out", notable, timeline, node,
+        fmt::format("had caught up on {}, and was not let back into the in-sync set", timeline.name), RunEvent::Role::stall);
   }
 }
 

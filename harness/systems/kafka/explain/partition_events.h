@@ -49,7 +49,7 @@ class PartitionEvents {
     Lasting stuck{};
     Lasting shut_out{};
   };
-  struct Story {
+  struct Timeline {
     std::string name;
     metadata::PartitionRecord decided;
     std::int64_t committed = 0;
@@ -61,17 +61,17 @@ class PartitionEvents {
   };
 
   void check_metadata(const metadata::ClusterImage& image);
-  void check_decision(Story& story, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const;
-  void check_return(const Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_log(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_leader(Story& story, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_appends(Story& story, const std::string& node, const Partition& partition, std::int64_t from) const;
-  void check_follower(Story& story, std::int32_t broker, const Copy& before, Time now) const;
-  void say(std::string kind, Weight weight, const Story& story, std::string node, std::string text,
+  void check_decision(Timeline& timeline, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const;
+  void check_return(const Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_log(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_leader(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
+  void check_appends(Timeline& timeline, const std::string& node, const Partition& partition, std::int64_t from) const;
+  void check_follower(Timeline& timeline, std::int32_t broker, const Copy& before, Time now) const;
+  void say(std::string kind, Weight weight, const Timeline& timeline, std::string node, std::string text,
            RunEvent::Role role = RunEvent::Role::change) const;
 
   const EventListener& tell_;
-  std::map<TopicIdPartition, Story> stories_;
+  std::map<TopicIdPartition, Timeline> timelines_;
   std::map<std::int32_t, bool> fenced_;
   std::int64_t applied_ = -1;  // The applied offset of the newest image.
 };

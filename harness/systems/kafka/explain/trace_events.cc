@@ -116,10 +116,10 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
 
 std::string filled(std::string text, const sim::TraceEvent& traced) {
   for (const TraceField& field : traced.fields) {
-    const std::string place = "{" + std::string(field.key) + "}";
-    const std::size_t at = text.find(place);
+    const std::string location = "{" + std::string(field.key) + "}";
+    const std::size_t at = text.find(location);
     if (at != std::string::npos)
-      text.replace(at, place.size(), field.text.empty() ? std::to_string(field.number) : std::string(field.text));
+      text.replace(at, location.size(), field.text.empty() ? std::to_string(field.number) : std::string(field.text));
   }
   return text;
 }

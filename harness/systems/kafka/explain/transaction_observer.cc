@@ -21,7 +21,7 @@ void TransactionObserver::check(const Partition& replica, Time now) {
   if (!replica.leads() || replica.leader_epoch() < leader_epoch_) return;
   std::int64_t common_end = replica.log_end_offset();
   if (std::exchange(leader_epoch_, replica.leader_epoch()) != leader_epoch_) {
-    story_.partition = to_string(replica.topic_partition());
+    timeline_.partition = to_string(replica.topic_partition());
     const auto& epochs = replica.log().epoch_starts();
     if (!epochs.empty() && epochs.back().epoch == leader_epoch_) common_end = epochs.back().start_offset;
   }
@@ -30,16 +30,16 @@ void TransactionObserver::check(const Partition& replica, Time now) {
   end_ = replica.log_end_offset();
 
   reports::LeaderOffsets offsets{.last_stable = replica.last_stable_offset(), .watermark = replica.high_watermark(), .end = end_};
-  if (!story_.leader.empty()) {
-    offsets.at = story_.leader.back().at;
-    if (offsets == story_.leader.back()) return;
+  if (!timeline_.leader.empty()) {
+    offsets.at = timeline_.leader.back().at;
+    if (offsets == timeline_.leader.back()) return;
   }
   offsets.at = now;
-  story_.leader.push_back(offsets);
+  timeline_.leader.push_back(offsets);
 }
 
 void TransactionObserver::remove_from(std::int64_t offset, Time now) {
-  for (reports::LogBatch& batch : story_.batches) {
+  for (reports::LogBatch& batch : timeline_.batches) {
     if (!batch.removed && batch.last >= offset) batch.removed = now;
   }
   end_ = offset;
@@ -51,7 +51,7 @@ void TransactionObserver::note_appends(const TailCache& tail, Time now) {
   if (!tail.holds(from)) return;
   for (const Slice& bytes : tail.read(from, {.upper_bound = INT64_MAX, .max_bytes = SIZE_MAX}).batches) {
     const protocol::BatchView batch = protocol::BatchView::parse(bytes).value();
-    story_.batches.push_back({.appended = now,
+    timeline_.batches.push_back({.appended = now,
                               .first = batch.base_offset(),
                               .last = batch.last_offset(),
                               .kind = kind_of_batch(batch),

@@ -17,7 +17,7 @@ class TransactionObserver {
  public:
   /// Call it for each replica of the partition after each turn of its process. It ignores followers and deposed leaders.
   void check(const Partition& replica, Time now);
-  reports::TransactionStory take() && { return std::move(story_); }
+  reports::TransactionTimeline take() && { return std::move(timeline_); }
 
  private:
   void remove_from(std::int64_t offset, Time now);
@@ -25,7 +25,7 @@ class TransactionObserver {
 
   std::int32_t leader_epoch_ = -1;
   std::int64_t end_ = 0;  // The end offset of the recorded batches.
-  reports::TransactionStory story_;
+  reports::TransactionTimeline timeline_;
 };
 
 }  // namespace faultline::harness

@@ -30,7 +30,7 @@ std::string share_text(const checkers::LogHistory& history, const LogOperation& 
   return (assigns ? "" : "offsets for ") + harness::counted(operation.record_count, "partition");
 }
 
-std::string deed_of(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
+std::string action_of(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
   const auto by_outcome = [&](const char* ok, const char* failed, const char* unknown) {
     if (operation.told() == checkers::Outcome::ok) return ok;
     return operation.outcome == checkers::Outcome::fail ? failed : unknown;
@@ -80,7 +80,7 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding, const che
     if (operation.final_read || operation.completion_index == checkers::no_event) continue;
     events.push_back({.kind = "operation." + std::string(to_string(operation.kind)),
                       .node = history.names.process(operation.process),
-                      .text = fmt::format("{} (op {})", deed_of(history, operation, finding.subject.name), index),
+                      .text = fmt::format("{} (op {})", action_of(history, operation, finding.subject.name), index),
                       .at = operation.completed});
   }
   return events;
@@ -127,7 +127,7 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const R
     violation.text = finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
   const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 || finding.anomaly == lost_acks_0;
-  if (plain_loss && result.log.harm.any()) violation.text = harm_text(result.log.harm);
+  if (plain_loss && result.log.impact.any()) violation.text = impact_text(result.log.impact);
   if (const std::int64_t offset = reports::record_of(finding, result.history); offset != checkers::no_offset)
     violation.offset = offset;
   return violation;

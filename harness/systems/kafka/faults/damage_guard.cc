@@ -86,7 +86,7 @@ bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const std::vector<std::string> voters = voter_names(scenario);
   if (std::ranges::count(voters, host.name()) == 0) return true;
   const auto is_other_victim = [&](const std::string& voter) {
-    return voter != host.name() && state_.damage.struck_quorum(server_id(voter));
+    return voter != host.name() && state_.damage.affected_quorum(server_id(voter));
   };
   return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all && std::ranges::none_of(voters, is_other_victim);
 }

@@ -15,11 +15,11 @@ struct DamageLedger {
   std::set<std::int32_t> quorum;  // The nodes whose quorum files are damaged.
   std::set<std::int32_t> extents;  // The nodes whose DurableExtents may claim more than their logs contain.
 
-  bool struck_log(const TopicPartition& partition, std::int32_t node) const {
+  bool affected_log(const TopicPartition& partition, std::int32_t node) const {
     const auto found = logs.find(partition);
     return found != logs.end() && found->second.contains(node);
   }
-  bool struck_quorum(std::int32_t node) const { return quorum.contains(node); }
+  bool affected_quorum(std::int32_t node) const { return quorum.contains(node); }
 };
 
 }  // namespace faultline::harness

@@ -41,7 +41,7 @@ class Copies {
     if (record == nullptr) return true;  // The partition was deleted.
     if (partition.leader_epoch() > record->leader_epoch) return false;  // A higher epoch means that a server that is down has newer metadata.
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
-      if (damage_.struck_log(partition.topic_partition(), other.broker->node_id())) return false;
+      if (damage_.affected_log(partition.topic_partition(), other.broker->node_id())) return false;
       return other.broker != server.broker && is_let_in(other) && has_all(other, *record) && leader_counts(other, *record);
     });
   }

@@ -1,4 +1,4 @@
-// A Shortfall is a liveness failure: a healed cluster has not made the expected progress. It
+// A LivenessFailure is a liveness failure: a healed cluster has not made the expected progress. It
 // becomes a finding of the rule "no-progress".
 #pragma once
 
@@ -8,7 +8,7 @@
 
 namespace faultline::harness {
 
-struct Shortfall {
+struct LivenessFailure {
   std::string variant{};  // The finding's variant, or an empty string if there is no failure.
   std::string text{};
   checkers::Subject partition{};

@@ -30,7 +30,7 @@ CoreProof::CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number) 
   });
 }
 
-void CoreProof::draw() { core_ = draw_core(state_, newest_image(running_servers(hosts_))); }
+void CoreProof::sample() { core_ = sample_core(state_, newest_image(running_servers(hosts_))); }
 
 bool CoreProof::run() {
   for (const auto& host : hosts_) {
@@ -42,9 +42,9 @@ bool CoreProof::run() {
 
 /// Returns the progress that is still missing at the deadline. The result is empty if all progress
 /// was made in time.
-Shortfall CoreProof::missing_at(Time deadline) {
-  Shortfall missing;
-  const auto nothing_missing = [&](Shortfall what) {
+LivenessFailure CoreProof::missing_at(Time deadline) {
+  LivenessFailure missing;
+  const auto nothing_missing = [&](LivenessFailure what) {
     missing = std::move(what);
     return missing.empty();
   };
@@ -68,7 +68,7 @@ Shortfall CoreProof::missing_at(Time deadline) {
   return missing;
 }
 
-Shortfall CoreProof::not_settled() const {
+LivenessFailure CoreProof::not_settled() const {
   for (const auto& host : hosts_) {
     if (!core_.has(host->name())) continue;
     // A broker whose disk has failed is about to exit. The state of its logs is known only after it
@@ -92,7 +92,7 @@ std::vector<RunningServer> CoreProof::core_servers() const {
 void CoreProof::freeze(BrokerHost& host) {
   sim::World& world = state_.world;
   const sim::NodeId node = host.node();
-  const Freeze way = world.is_running(node) ? draw_freeze(state_.seed, host.name()) : Freeze::killed;
+  const Freeze way = world.is_running(node) ? sample_freeze(state_.seed, host.name()) : Freeze::killed;
   if (way == Freeze::paused) return world.pause(node);
   if (way == Freeze::cut_off || way == Freeze::unplugged) cuts_.push_back(world.partition({node}, all_but(node)));
   if (way == Freeze::cut_off) return;
@@ -120,8 +120,8 @@ void CoreProof::thaw() {
 }
 
 void CoreProof::add_to(RunResult& result) const {
-  result.figures.push_back({"servers_frozen", "servers frozen", core_.rest.size()});
-  result.figures.push_back({"partitions_demanded", "partitions that had to make progress without them", demanded_.size()});
+  result.metrics.push_back({"servers_frozen", "servers frozen", core_.rest.size()});
+  result.metrics.push_back({"partitions_demanded", "partitions that had to make progress without them", demanded_.size()});
   result.exemptions = excused_;
 }
 

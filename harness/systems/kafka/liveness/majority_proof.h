@@ -31,22 +31,22 @@ class CoreProof {
   CoreProof& operator=(const CoreProof&) = delete;
 
   /// Chooses the servers of the core, based on the current state.
-  void draw();
+  void sample();
   /// Freezes the other servers and checks that the core makes the expected progress.
-  /// Requires: draw() was called, and the faults of the run have been healed since.
+  /// Requires: sample() was called, and the faults of the run have been healed since.
   /// Returns: whether the core made all of that progress. If not, failure() says what is missing.
   bool run();
   /// Resumes the frozen servers.
   void thaw();
 
   /// Empty unless run() has failed.
-  const Shortfall& failure() const { return failure_; }
+  const LivenessFailure& failure() const { return failure_; }
   /// Records in `result` how much the majority had to prove.
   void add_to(RunResult& result) const;
 
  private:
-  Shortfall missing_at(Time deadline);
-  Shortfall not_settled() const;
+  LivenessFailure missing_at(Time deadline);
+  LivenessFailure not_settled() const;
   std::vector<RunningServer> core_servers() const;
   void freeze(BrokerHost& host);
   std::vector<sim::NodeId> all_but(sim::NodeId one) const;
@@ -63,7 +63,7 @@ class CoreProof {
   std::vector<Exemption> excused_;
   FinalReads reads_;
   bool metadata_changed_ = false;
-  Shortfall failure_;
+  LivenessFailure failure_;
 };
 
 }  // namespace faultline::harness

@@ -49,7 +49,7 @@ std::string excuse_of(const RunState& state, const Core& core, const std::string
   const bool unclean = state.allows_unclean_election(topic);
   if (!any_in_core(record.isr) && !any_in_core(record.elr) && !(unclean && any_in_core(controller::replicas_before_move(record))))
     return "all replicas that certainly have every committed record (ISR, ELR) are frozen";
-  const auto is_damaged = [&](std::int32_t id) { return in_core(id) && state.damage.struck_log({topic, record.partition}, id); };
+  const auto is_damaged = [&](std::int32_t id) { return in_core(id) && state.damage.affected_log({topic, record.partition}, id); };
   if (std::ranges::any_of(record.replicas, is_damaged) && !std::ranges::all_of(record.replicas, in_core))
     return "a replica of the majority is damaged, and the good copy may be frozen";
   const auto there = static_cast<std::size_t>(std::count_if(record.replicas.begin(), record.replicas.end(), in_core));
@@ -69,7 +69,7 @@ bool Core::has_broker(std::int32_t id) const {
 
 std::size_t Core::brokers() const { return static_cast<std::size_t>(std::count_if(servers.begin(), servers.end(), is_broker)); }
 
-Core draw_core(const RunState& state, const metadata::ClusterImage* image) {
+Core sample_core(const RunState& state, const metadata::ClusterImage* image) {
   const RandomSource source = RandomSource(state.seed).child("core");
   Core best = any_core(state.scenario, source.stream("0"));
   if (image == nullptr) return best;
@@ -84,7 +84,7 @@ Core draw_core(const RunState& state, const metadata::ClusterImage* image) {
   return best;
 }
 
-Freeze draw_freeze(std::uint64_t seed, const std::string& server) {
+Freeze sample_freeze(std::uint64_t seed, const std::string& server) {
   constexpr std::array ways{Freeze::killed, Freeze::unplugged, Freeze::paused, Freeze::cut_off};
   RandomStream random = RandomSource(seed).child("freeze").stream(server);
   return random.pick(std::span<const Freeze>(ways));
@@ -113,7 +113,7 @@ std::vector<Exemption> excuses(const RunState& state, const Core& core, const me
   return exemptions;
 }
 
-Shortfall not_settled(const Core& core, const metadata::ClusterImage& image) {
+LivenessFailure not_settled(const Core& core, const metadata::ClusterImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     const std::string name = "broker " + std::to_string(id);
     if (core.has_broker(id) && !broker.active()) return {"still-fenced", name + " of the core is still fenced"};

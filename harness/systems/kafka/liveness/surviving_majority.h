@@ -45,8 +45,8 @@ enum class Freeze : std::uint8_t {
 /// Samples several cores with just a majority of brokers and of voters, and returns the core for
 /// which `image` guarantees the most progress. Without an image, returns any of them.
 /// Requires: the scenario of `state` was sampled, and its voters do not change.
-Core draw_core(const RunState& state, const metadata::ClusterImage* image);
-Freeze draw_freeze(std::uint64_t seed, const std::string& server);
+Core sample_core(const RunState& state, const metadata::ClusterImage* image);
+Freeze sample_freeze(std::uint64_t seed, const std::string& server);
 
 /// Returns the scenario's partitions on which the core must make progress, according to the
 /// metadata.
@@ -57,6 +57,6 @@ std::vector<Exemption> excuses(const RunState& state, const Core& core, const me
 /// Returns why the metadata do not match the core yet: a core broker is fenced, or a frozen broker
 /// is not. The result is empty once they match. From then on only the core changes the metadata,
 /// and the set of replicas that may lead is fixed.
-Shortfall not_settled(const Core& core, const metadata::ClusterImage& image);
+LivenessFailure not_settled(const Core& core, const metadata::ClusterImage& image);
 
 }  // namespace faultline::harness

@@ -11,7 +11,7 @@ constexpr Duration lag_interval = 100ms;
 struct Journey {
   checkers::Subject partition;
   Time sent;
-  Time answered;
+  Time responded;
   bool acknowledged;
   Time read = no_deadline;  // first
 };
@@ -50,7 +50,7 @@ std::vector<MeasureSample> latency_samples(const Journeys& journeys, const Measu
     if (journey.sent < span.from || journey.sent >= span.until) continue;
     if (to_consumer && !journey.acknowledged) continue;
     const Time read = journey.read == no_deadline ? span.workload_end : journey.read;
-    const Time end = to_consumer ? read : journey.answered;
+    const Time end = to_consumer ? read : journey.responded;
     samples.push_back(
         {journey.sent, end, journey.acknowledged ? (end - journey.sent).count() : MeasureSample::endless, journey.partition});
   }
@@ -61,8 +61,8 @@ std::vector<MeasureSample> throughput_samples(const Journeys& journeys, const Me
   std::vector<MeasureSample> seconds;
   for (Time at = span.from; at + 1s <= span.until; at += 1s) seconds.push_back({at, at + 1s});
   for (const auto& [value, journey] : journeys) {
-    const auto second = static_cast<std::size_t>((journey.answered - span.from) / 1s);
-    if (journey.acknowledged && journey.answered >= span.from && second < seconds.size()) ++seconds[second].value;
+    const auto second = static_cast<std::size_t>((journey.responded - span.from) / 1s);
+    if (journey.acknowledged && journey.responded >= span.from && second < seconds.size()) ++seconds[second].value;
   }
   return seconds;
 }
@@ -70,9 +70,9 @@ std::vector<MeasureSample> throughput_samples(const Journeys& journeys, const Me
 std::vector<MeasureSample> lag_samples(const Journeys& journeys, const MeasuredSpan& span) {
   std::map<checkers::Subject, std::map<Time, std::int64_t>> changes;
   for (const auto& [value, journey] : journeys) {
-    if (!journey.acknowledged || journey.answered > span.until) continue;
-    ++changes[journey.partition][journey.answered];
-    --changes[journey.partition][std::max(journey.read, journey.answered)];
+    if (!journey.acknowledged || journey.responded > span.until) continue;
+    ++changes[journey.partition][journey.responded];
+    --changes[journey.partition][std::max(journey.read, journey.responded)];
   }
   std::vector<MeasureSample> samples;
   for (const auto& [partition, steps] : changes) {

@@ -256,7 +256,7 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
     // A node that has lost its directory counts as a different node.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
-      if (state_.damage.struck_quorum(server.broker->node_id())) before.durable_index = 0;  // The node may have lost its log.
+      if (state_.damage.affected_quorum(server.broker->node_id())) before.durable_index = 0;  // The node may have lost its log.
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
       state_.report(rule_sets::quorum_steps, checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
@@ -287,11 +287,11 @@ bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::i
   return leads && partition.leading()->latest_offset_known();
 }
 
-void ClusterMonitor::judge_recovered(const LogMonitor::RecoveredLogs& recovered) {
-  for (const auto& [key, watermarks] : watermarks_) judge_partition(key, recovered);
+void ClusterMonitor::check_recovered(const LogMonitor::RecoveredLogs& recovered) {
+  for (const auto& [key, watermarks] : watermarks_) check_partition(key, recovered);
 }
 
-void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered) {
+void ClusterMonitor::check_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered) {
   const auto view = decided_.partitions.find(key);
   const auto topic = recovered.find(key.topic_id);
   if (view == decided_.partitions.end() || topic == recovered.end()) return;
@@ -304,7 +304,7 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
     const auto watermark = watermarks_.at(key).find(node);
     if (watermark == watermarks_.at(key).end()) continue;
     // The last start has found latent damage, and the replica is about to get the records back.
-    if (log.log_end < watermark->second && state_.damage.struck_log(*view->second.partition.partition, node)) continue;
+    if (log.log_end < watermark->second && state_.damage.affected_log(*view->second.partition.partition, node)) continue;
     checkers::ReplicaSnapshot& replica = replicas.emplace_back();
     replica.node = node;
     replica.log_start = log.log_start;
@@ -315,7 +315,7 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
 
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
-  judge_compacted(key, logs->second, replicas);
+  verify_compacted(key, logs->second, replicas);
   state_.report(rule_sets::recovered_partitions, checkers::check_replication(view->second, replicas, rules));
 
   const auto acknowledged = acknowledged_.find(key);
@@ -329,7 +329,7 @@ void ClusterMonitor::judge_partition(const TopicIdPartition& key, const LogMonit
 
 // Compares the replicas of a compacted partition by key. The other rules then see only the offsets
 // that no replica has removed.
-void ClusterMonitor::judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
+void ClusterMonitor::verify_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
                                      std::vector<checkers::ReplicaSnapshot>& replicas) {
   const checkers::PartitionView& view = decided_.partitions.at(key);
   std::vector<checkers::CompactedReplica> in_sync;
@@ -390,7 +390,7 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   return {};
 }
 
-Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
+LivenessFailure not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
                         const std::function<bool(std::int32_t broker)>& counts) {
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr) return {"no-metadata", "no process runs that knows the cluster's metadata"};
@@ -410,7 +410,7 @@ Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<co
   return {};
 }
 
-Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
+LivenessFailure not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
                        std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   for (const TopicPartition& partition : partitions) {

@@ -45,7 +45,7 @@ class ClusterMonitor {
   /// Records which replicas are in sync, and the committed offsets, before the last power loss.
   void before_power_loss(std::span<const RunningServer> servers);
   /// Checks the recovered logs against the recorded state. Requires: before_power_loss().
-  void judge_recovered(const LogMonitor::RecoveredLogs& recovered);
+  void check_recovered(const LogMonitor::RecoveredLogs& recovered);
 
   std::uint64_t records_looked_up() const { return records_looked_up_; }
 
@@ -65,9 +65,9 @@ class ClusterMonitor {
   void check_roles(Broker& broker);
   bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const;
   void check_quorum(std::span<const RunningServer> servers);
-  void judge_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
+  void verify_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
                        std::vector<checkers::ReplicaSnapshot>& replicas);
-  void judge_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered);
+  void check_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered);
 
   RunState& state_;
   DecidedViews decided_;  // The controller's decisions at the last check.
@@ -96,12 +96,12 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
 
 /// Returns a sentence that says why the replicas selected by `counts` are not all in sync yet. The
 /// result is empty if they are in sync.
-Shortfall not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
+LivenessFailure not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
                         const std::function<bool(std::int32_t broker)>& counts);
 
 /// Returns a sentence if a converged partition is not yet in the requested state. In that state it
 /// has all of its replicas, and the first replica is the leader.
-Shortfall not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
+LivenessFailure not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
                        std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

@@ -13,9 +13,9 @@ constexpr std::uint64_t checks_per_producers = 4;
 
 checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry& entry) {
   checkers::ProducerMark mark{.producer = id, .epoch = entry.epoch, .last_offset = entry.last_offset};
-  auto place = mark.batches.begin();
-  for (auto batch = entry.batches().rbegin(); batch != entry.batches().rend() && place != mark.batches.end(); ++batch) {
-    *place++ = {.last_sequence = batch->last_sequence, .last_offset = batch->last_offset};
+  auto iterator = mark.batches.begin();
+  for (auto batch = entry.batches().rbegin(); batch != entry.batches().rend() && iterator != mark.batches.end(); ++batch) {
+    *iterator++ = {.last_sequence = batch->last_sequence, .last_offset = batch->last_offset};
   }
   return mark;
 }
@@ -67,12 +67,12 @@ bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promi
 
 CommitMonitor::CommitMonitor(const RunState& state)
     : state_(state),
-      judges_(disks_keep_promises(state.scenario)),
+      checkers_(disks_keep_promises(state.scenario)),
       minimum_is_fixed_(std::ranges::none_of(state.spec.admins, alters_settings)) {}
 
 std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers, const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
-  if (!judges_) return findings;
+  if (!checkers_) return findings;
   ++checks_;
   for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
   const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
@@ -80,9 +80,9 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
   for (const auto& [key, view] : decided.partitions) {
     const auto found = running.find(key);
     const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
-    for (checkers::Finding& finding : judge(view, replicas, decided.broker_epochs, with_producers))
+    for (checkers::Finding& finding : check_view(view, replicas, decided.broker_epochs, with_producers))
       findings.push_back(std::move(finding));
-    for (checkers::Finding& finding : judge_minimum(view.partition, replicas)) findings.push_back(std::move(finding));
+    for (checkers::Finding& finding : check_minimum(view.partition, replicas)) findings.push_back(std::move(finding));
   }
   return findings;
 }
@@ -90,9 +90,9 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
 std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
                                                         const DecidedViews& decided) {
   const auto view = decided.partitions.find(key);
-  const bool judged = judges_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
-  if (!judged) return {};
-  return judge(view->second, running, decided.broker_epochs, false);
+  const bool checked = checkers_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
+  if (!checked) return {};
+  return check_view(view->second, running, decided.broker_epochs, false);
 }
 
 // Returns only the replicas whose topics their brokers know. Any other replica is about to be
@@ -111,7 +111,7 @@ std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMon
   return replicas;
 }
 
-std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionView& decided,
+std::vector<checkers::Finding> CommitMonitor::check_view(const checkers::PartitionView& decided,
                                                     std::span<const RunningReplica> running,
                                                     const std::map<std::int32_t, std::int64_t>& broker_epochs,
                                                     bool with_producers) {
@@ -136,7 +136,7 @@ std::vector<checkers::Finding> CommitMonitor::judge(const checkers::PartitionVie
 }
 
 // The minimum ISR size comes from the scenario, not from the broker's own view.
-std::vector<checkers::Finding> CommitMonitor::judge_minimum(const checkers::Subject& subject,
+std::vector<checkers::Finding> CommitMonitor::check_minimum(const checkers::Subject& subject,
                                                             std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;
   if (!minimum_is_fixed_) return findings;

@@ -61,13 +61,13 @@ class CommitMonitor {
 
  private:
   static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(std::span<const RunningServer> servers);
-  std::vector<checkers::Finding> judge(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
+  std::vector<checkers::Finding> check_view(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
                                        const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
-  std::vector<checkers::Finding> judge_minimum(const checkers::Subject& subject, std::span<const RunningReplica> running);
+  std::vector<checkers::Finding> check_minimum(const checkers::Subject& subject, std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
   const RunState& state_;
-  const bool judges_;
+  const bool checkers_;
   const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;

@@ -45,7 +45,7 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
 }
 
 std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningServer> servers) {
-  if (!judges_) return {};
+  if (!checkers_) return {};
   const raft::Core* furthest = nullptr;
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
@@ -55,8 +55,8 @@ std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningSer
   if (furthest->commit_index() > last_) follow_to(*furthest, servers);
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
-    judge_damage(server);
-    judge_beliefs(server);
+    check_damage(server);
+    check_beliefs(server);
   }
   return std::exchange(findings_, {});
 }
@@ -91,12 +91,12 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
   registered_.clear();
   for (const metadata::Record& record : *records) take(record);
   for (const std::int32_t id : registered_) {
-    if (const metadata::BrokerRecord* broker = image_.broker(id)) judge_registration(*broker);
+    if (const metadata::BrokerRecord* broker = image_.broker(id)) check_registration(*broker);
   }
 }
 
 void DecisionMonitor::take(const metadata::Record& record) {
-  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) judge(*partition);
+  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) check_record(*partition);
   if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) {
     state_.run.count(rule_sets::producer_ids);
     add(watch_.gave_producer_ids(ids->next_producer_id));
@@ -109,7 +109,7 @@ void DecisionMonitor::take(const metadata::Record& record) {
   static_cast<void>(image_.apply(record));  // The servers that read an invalid record report the error.
 }
 
-void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
+void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
   const metadata::TopicImage* topic = image_.topic(record.topic_id);
   const metadata::PartitionRecord* before = image_.partition(record.topic_id, record.partition);
   if (topic == nullptr || before == nullptr) return;  // The record creates the partition.
@@ -137,7 +137,7 @@ void DecisionMonitor::judge(const metadata::PartitionRecord& record) {
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
 }
 
-void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
+void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
   std::vector<checkers::PartitionView> partitions;
   Registered& registered = to_be_asked_[record.broker_id];
   registered = {record.broker_epoch, {}};
@@ -155,7 +155,7 @@ void DecisionMonitor::judge_registration(const metadata::BrokerRecord& record) {
 
 // A broker's registration must have reported all damage that the broker found when it opened its
 // logs.
-void DecisionMonitor::judge_damage(const RunningServer& server) {
+void DecisionMonitor::check_damage(const RunningServer& server) {
   const auto asked = to_be_asked_.find(server.broker->node_id());
   if (asked == to_be_asked_.end() || server.broker->lifecycle().epoch() != asked->second.broker_epoch) return;
   // A fenced broker may be registering again, with damage that it has found after it got this epoch.
@@ -169,13 +169,13 @@ void DecisionMonitor::judge_damage(const RunningServer& server) {
   to_be_asked_.erase(asked);
 }
 
-void DecisionMonitor::judge_beliefs(const RunningServer& server) {
+void DecisionMonitor::check_beliefs(const RunningServer& server) {
   for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
     if (!partition->leads()) continue;
     const replication::PartitionState& committed = partition->leading()->isr().committed();
     const TopicIdPartition key = partition->id();
-    std::int32_t& judged = believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
-    if (std::exchange(judged, committed.partition_epoch) == committed.partition_epoch) continue;
+    std::int32_t& checked = believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
+    if (std::exchange(checked, committed.partition_epoch) == committed.partition_epoch) continue;
     checkers::PartitionView belief;
     belief.partition = subject_with_id(partition->topic_partition(), partition->topic_id());
     belief.leader = committed.leader;

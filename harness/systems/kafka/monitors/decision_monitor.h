@@ -29,7 +29,7 @@ checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& t
 
 class DecisionMonitor {
  public:
-  explicit DecisionMonitor(RunState& state) : state_(state), judges_(metadata_keep_promises(state.scenario)) {}
+  explicit DecisionMonitor(RunState& state) : state_(state), checkers_(metadata_keep_promises(state.scenario)) {}
 
   /// Does not suspend.
   std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
@@ -41,14 +41,14 @@ class DecisionMonitor {
   void start_over(std::span<const RunningServer> servers);
   void follow(const raft::Entry& entry);
   void take(const metadata::Record& record);
-  void judge(const metadata::PartitionRecord& record);
-  void judge_registration(const metadata::BrokerRecord& record);
-  void judge_damage(const RunningServer& server);
-  void judge_beliefs(const RunningServer& server);
+  void check_record(const metadata::PartitionRecord& record);
+  void check_registration(const metadata::BrokerRecord& record);
+  void check_damage(const RunningServer& server);
+  void check_beliefs(const RunningServer& server);
   void add(std::vector<checkers::Finding> findings);
 
   RunState& state_;
-  const bool judges_;
+  const bool checkers_;
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;

@@ -119,9 +119,9 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
 
-    judge_acknowledged(partition, now, log);
+    verify_acknowledged(partition, now, log);
     compare_producers(node, partition, contents);
-    const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.struck_log(partition.topic_partition(), node);
+    const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.affected_log(partition.topic_partition(), node);
     if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew) compare(std::move(now));
     ++checks_;
   });
@@ -173,7 +173,7 @@ void LogMonitor::forget_taken_away(std::int32_t node) {
 
 // A single broker's log must have every acknowledged record. ClusterMonitor checks clusters,
 // because it knows which replicas must be complete.
-void LogMonitor::judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
+void LogMonitor::verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // An older incarnation of the topic is about to be deleted.
   std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());

@@ -79,7 +79,7 @@ class LogMonitor {
   void compare(checkers::PartitionSnapshot snapshot);
   static Contents read(Partition& partition);
   void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
-  void judge_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
+  void verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
 
   RunState& state_;
   struct Marks {

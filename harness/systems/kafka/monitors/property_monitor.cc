@@ -62,13 +62,13 @@ void PropertyMonitor::sample(Watch& watch) {
   if (now + sample_interval <= watch.span.until) state_.world.schedule(now + sample_interval, [this, &watch] { sample(watch); });
 }
 
-void PropertyMonitor::judge(const OnSamples& on_samples) {
+void PropertyMonitor::check(const OnSamples& on_samples) {
   for (Watch& watch : watches_) {
     const Measure measure = watch.property->measure;
     if (!is_seen_inside(measure)) watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
     if (on_samples) on_samples(*watch.property, watch.samples);
     state_.run.count(rule_sets::properties, watch.samples.size());
-    std::optional<checkers::Finding> finding = judge_samples(*watch.property, watch.samples);
+    std::optional<checkers::Finding> finding = check_samples(*watch.property, watch.samples);
     if (!finding) continue;
     if (watch.samples.empty()) finding->seen = {watch.span.from, watch.span.until};
     state_.seen_inside.add({*std::move(finding)});

@@ -20,7 +20,7 @@ class PropertyMonitor {
   /// Call this when the workload begins.
   void start();
   /// Adds the findings to the RunState. Requires: start().
-  void judge(const OnSamples& on_samples);
+  void check(const OnSamples& on_samples);
 
  private:
   struct Watch {

@@ -14,10 +14,10 @@ checkers::DurableMarks marks_of(const PartitionLog& log) {
 
 }  // namespace
 
-RestartMonitor::RestartMonitor(const RunState& state) : state_(state), judges_(disks_keep_promises(state.scenario)) {}
+RestartMonitor::RestartMonitor(const RunState& state) : state_(state), checkers_(disks_keep_promises(state.scenario)) {}
 
 void RestartMonitor::before_end(Broker& broker) {
-  if (!judges_ || !broker.config().has_broker_role()) return;
+  if (!checkers_ || !broker.config().has_broker_role()) return;
   std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];
   logs.clear();
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
@@ -37,7 +37,7 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
     const auto found = ended.mapped().find(key);
     // A replica that was removed and added again meanwhile has a different log.
     const bool same = found != ended.mapped().end() && !state_.taken_away.contains({found->second.partition, node});
-    return same && !state_.damage.struck_log(*found->second.partition.partition, node) ? &found->second : nullptr;
+    return same && !state_.damage.affected_log(*found->second.partition.partition, node) ? &found->second : nullptr;
   };
 
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {

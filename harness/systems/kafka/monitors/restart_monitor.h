@@ -32,7 +32,7 @@ class RestartMonitor {
   };
 
   const RunState& state_;
-  const bool judges_;
+  const bool checkers_;
   std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // The state of the logs when their process ended, keyed by node and partition.
 };
 

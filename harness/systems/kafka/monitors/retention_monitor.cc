@@ -22,7 +22,7 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced) {
   if (traced.point == &trace_log_cleaned) ++compactions_;
   if (traced.point == &trace_disk_has_space) ++disks_freed_;
-  if (const auto decided = event_in<RetentionDecided>(traced)) judge(LogName(node, decided->directory), broker, *decided);
+  if (const auto decided = event_in<RetentionDecided>(traced)) check(LogName(node, decided->directory), broker, *decided);
   if (const auto raised = event_in<LogStartRaised>(traced)) {
     const LogName log(node, raised->directory);
     count(log, raised->log_start, find(broker, log.second).get());
@@ -31,7 +31,7 @@ void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::T
 
 // Retention traces its decision before it deletes anything. From this point on, the affected
 // records may be missing.
-void RetentionMonitor::judge(const LogName& log, Broker* broker, const RetentionDecided& decided) {
+void RetentionMonitor::check(const LogName& log, Broker* broker, const RetentionDecided& decided) {
   const TopicPartition name = partition_in(log.second);
   const std::shared_ptr<Partition> partition = find(broker, log.second);
 

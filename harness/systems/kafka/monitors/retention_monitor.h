@@ -38,7 +38,7 @@ class RetentionMonitor {
  private:
   using LogName = std::pair<std::int32_t, std::string>;  // A node and a directory.
 
-  void judge(const LogName& log, Broker* broker, const RetentionDecided& decided);
+  void check(const LogName& log, Broker* broker, const RetentionDecided& decided);
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
   RunState& state_;

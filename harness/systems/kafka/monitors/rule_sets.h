@@ -54,7 +54,7 @@ inline constexpr checkers::RuleSet refusals{"batches refused as out of order", {
 inline constexpr checkers::RuleSet retriable_refusals{"batches refused with an error that clients retry", {gap_after_refusal}};
 inline constexpr checkers::RuleSet deletions{"decisions of retention", {retention_beyond_policy}};
 inline constexpr checkers::RuleSet open_transactions{"snapshots of open transactions in partitions", {hanging_transaction}};
-inline constexpr checkers::RuleSet calm_transactions{"snapshots of transactions in a cluster without faults",
+inline constexpr checkers::RuleSet stable_transactions{"snapshots of transactions in a cluster without faults",
                                                      {transaction_overdue}};
 inline constexpr checkers::RuleSet coordinators{"coordinators compared with a replay of their logs", {coordinator_differs}};
 inline constexpr checkers::RuleSet accesses{"users' attempts", {unauthorized_access, access_denied}};
@@ -102,7 +102,7 @@ inline constexpr std::array all{&views,
                                 &retriable_refusals,
                                 &deletions,
                                 &open_transactions,
-                                &calm_transactions,
+                                &stable_transactions,
                                 &coordinators,
                                 &accesses,
                                 &deleted_starts,

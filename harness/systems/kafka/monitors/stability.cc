@@ -16,22 +16,22 @@ bool is_at_rest(const metadata::PartitionRecord& partition) {
 
 }  // namespace
 
-Calm calm_of(const RunState& state, std::span<const RunningServer> servers) {
-  Calm calm{.disturbances = state.run.faults_begun()};
-  if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty()) return calm;
+Stability stability_of(const RunState& state, std::span<const RunningServer> servers) {
+  Stability stability{.disturbances = state.run.faults_begun()};
+  if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty()) return stability;
   const metadata::ClusterImage& newest = *newest_image(servers);
-  calm.is_healthy = std::ranges::all_of(newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
-  calm.is_settled = calm.is_healthy;
+  stability.is_healthy = std::ranges::all_of(newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
+  stability.is_settled = stability.is_healthy;
   const raft::Core& first = servers.front().broker->quorum().core();
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
-    calm.disturbances += server.incarnation + static_cast<std::uint64_t>(core.term().value());
+    stability.disturbances += server.incarnation + static_cast<std::uint64_t>(core.term().value());
     const bool agrees = core.leader() && core.term() == first.term() && server.broker->image().applied() == newest.applied();
-    calm.is_settled = calm.is_settled && agrees && core.commit_index() == core.log().last().index;
+    stability.is_settled = stability.is_settled && agrees && core.commit_index() == core.log().last().index;
   }
   for (const auto& [id, topic] : newest.topics())
-    calm.is_settled = calm.is_settled && std::ranges::all_of(topic.partitions, is_at_rest);
-  return calm;
+    stability.is_settled = stability.is_settled && std::ranges::all_of(topic.partitions, is_at_rest);
+  return stability;
 }
 
 }  // namespace faultline::harness

@@ -10,7 +10,7 @@ namespace faultline::harness {
 struct RunningServer;
 struct RunState;
 
-struct Calm {
+struct Stability {
   /// Grows with each fault, each start of a server, and each election of the quorum.
   std::uint64_t disturbances = 0;
   /// No fault is in force, and all brokers serve.
@@ -21,6 +21,6 @@ struct Calm {
 };
 
 /// `servers` are the servers that are running and serving.
-Calm calm_of(const RunState& state, std::span<const RunningServer> servers);
+Stability stability_of(const RunState& state, std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

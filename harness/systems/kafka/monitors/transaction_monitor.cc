@@ -52,22 +52,22 @@ bool keeps_markers(const RunState& state, const std::string& topic) {
 
 }  // namespace
 
-void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers, bool calm) {
+void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers, bool is_stable) {
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* coordinating = image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
-  if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_trouble();
+  if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_failure_reason();
   applied_ = image->applied();
   TransactionSight sight;
   for (const auto& [id, topic] : image->topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) sight.add_partition(servers, topic, record);
   }
-  if (sight.shards < coordinating->partitions.size()) return watch_.observe_trouble();
+  if (sight.shards < coordinating->partitions.size()) return watch_.observe_failure_reason();
   std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) { return !keeps_markers(state, open.partition.topic); });
   if (keeps_markers(state, coordinating->name))
     state.report(rule_sets::open_transactions, checkers::check_open_transactions(sight.open, sight.coordinated),
                  sight.open.size());
-  if (!calm || !sight.whole) return watch_.observe_trouble();
-  state.report(rule_sets::calm_transactions, watch_.observe_calm(state.now(), sight.coordinated), sight.coordinated.size());
+  if (!is_stable || !sight.whole) return watch_.observe_failure_reason();
+  state.report(rule_sets::stable_transactions, watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());
 }
 
 }  // namespace faultline::harness

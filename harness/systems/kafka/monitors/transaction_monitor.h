@@ -11,8 +11,8 @@ namespace faultline::harness {
 
 class TransactionMonitor {
  public:
-  /// `calm` is true if no fault is active. This function does not suspend.
-  void check(RunState& state, std::span<const RunningServer> servers, bool calm);
+  /// `is_stable` is true if no fault is active. This function does not suspend.
+  void check(RunState& state, std::span<const RunningServer> servers, bool is_stable);
 
  private:
   checkers::TransactionWatch watch_;

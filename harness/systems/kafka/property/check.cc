@@ -6,14 +6,14 @@
 namespace faultline::property {
 namespace {
 
-class JudgedCluster final : public harness::KafkaSystem {
+class CheckedCluster final : public harness::KafkaSystem {
  public:
-  explicit JudgedCluster(const ClusterPredicate& predicate) : predicate_(predicate) {}
+  explicit CheckedCluster(const ClusterPredicate& predicate) : predicate_(predicate) {}
 
   // Most predicates are false for a run in which no client achieved anything. This is a different
   // failure, which the shrinker recognizes because the first finding is "vacuous".
-  harness::RunResult run(const harness::DrawnScenario& drawn, const harness::RunOptions& options) const override {
-    harness::RunResult result = KafkaSystem::run(drawn, options);
+  harness::RunResult run(const harness::SampledScenario& sampled, const harness::RunOptions& options) const override {
+    harness::RunResult result = KafkaSystem::run(sampled, options);
     std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(result); });
     std::erase_if(result.findings, [&](const auto& other) { return !finding || other.anomaly != checkers::anomaly::vacuous; });
     result.counts.clear();
@@ -35,10 +35,10 @@ class JudgedCluster final : public harness::KafkaSystem {
 
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
                            const CheckOptions& options) {
-  return check_runs(JudgedCluster(predicate), harness::kafka_system(), given, seeds, options);
+  return check_runs(CheckedCluster(predicate), harness::kafka_system(), given, seeds, options);
 }
 
-Judgement keeps_all_rules(const harness::RunResult& run) {
+PredicateResult keeps_all_rules(const harness::RunResult& run) {
   if (run.findings.empty()) return true;
   const checkers::Finding& first = run.findings.front();
   return {first.anomaly + "/" + first.variant, first.anomaly + ": " + to_text(first.sentence, run.history.names)};

@@ -9,13 +9,13 @@
 
 namespace faultline::property {
 
-using ClusterPredicate = std::function<Judgement(const harness::RunResult& run)>;
+using ClusterPredicate = std::function<PredicateResult(const harness::RunResult& run)>;
 
 /// Only the predicate decides: a broken rule is no failure by itself.
 CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
                            const CheckOptions& options = {});
 
 /// The predicate of `faultline run`: no rule and no [[property]] is violated.
-Judgement keeps_all_rules(const harness::RunResult& run);
+PredicateResult keeps_all_rules(const harness::RunResult& run);
 
 }  // namespace faultline::property

@@ -28,7 +28,7 @@ namespace faultline::property {
 inline rc::Gen<harness::Scenario> scenarios_of(std::string_view text) {
   return [family = harness::read_scenario(harness::kafka_system(), text, "property")](rc::Random random, int) {
     if (!family.problems.empty()) throw rc::GenerationFailure(to_string(family.problems.front(), "scenario"));
-    return rc::shrinkable::shrinkRecur(harness::draw(family.scenario, random.next()).scenario,
+    return rc::shrinkable::shrinkRecur(harness::sample(family.scenario, random.next()).scenario,
                                        [](const harness::Scenario& scenario) {
                                          std::vector<harness::Scenario> smaller = harness::one_step_smaller(scenario);
                                          // Without its last producer a run proves nothing, which breaks most properties for

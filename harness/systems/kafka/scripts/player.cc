@@ -51,7 +51,7 @@ class Player {
         config_(config),
         test_(test),
         state_(test.state),
-        script_(script::Test::draw(kafka_scripts(), named, test.random)),
+        script_(script::Test::sample(kafka_scripts(), named, test.random)),
         tasks_(env.tasks) {
     for (const std::string& name : broker_names(state_.scenario)) brokers_.push_back(server_id(name));
     std::ranges::rotate(brokers_, brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
@@ -78,7 +78,7 @@ class Player {
     if (step.verb == "wait") {
       TRY(sleep_until(after(env_.clock.now(), step.request.number_of("ms", 0) * 1ms)));
     } else if (step.verb == "volatile" || step.verb == "durable") {
-      volatile_since_ = step.verb == "volatile" ? std::optional(TRY(await_calm())) : std::nullopt;
+      volatile_since_ = step.verb == "volatile" ? std::optional(TRY(await_stability())) : std::nullopt;
     } else if (step.verb == "connect") {
       connections_.clear();
       sender_ = Sender::unauthenticated;
@@ -109,17 +109,17 @@ class Player {
     sender_ = Sender::own_user;
     if (prefix.verb == "needs") {
       const ScriptedRight& withheld = rights[test_.random.below(rights.size())];
-      TRY(grant(draw_acls(rights, &withheld, test_.name, test_.random)));
+      TRY(grant(sample_acls(rights, &withheld, test_.name, test_.random)));
       TRY(exchange(step, TRY(script::parse_fields("errors=" + std::string(withheld.denial())))));
     }
-    TRY(grant(prefix.verb == "needs" ? draw_acls(rights, nullptr, test_.name, test_.random) : exact_acls(rights, test_.name)));
+    TRY(grant(prefix.verb == "needs" ? sample_acls(rights, nullptr, test_.name, test_.random) : exact_acls(rights, test_.name)));
     TRY(exchange(step));
     sender_ = Sender::super_user;
     return {};
   }
 
   ClientResult<> grant(const std::vector<acl::Binding>& bindings) {
-    const Calm before = TRY(await_calm());
+    const Stability before = TRY(await_stability());
     if (own_user_ == nullptr) {
       const auto mechanism = test_.random.chance({1, 2}) ? sasl::Mechanism::scram_sha_256 : sasl::Mechanism::scram_sha_512;
       TRY(client::UserAdmin(test_.admin, env_.secrets).set_password({test_.name, mechanism}, "secret", deadline()));
@@ -136,18 +136,18 @@ class Player {
 
   // --- one step ---
 
-  ClientResult<Calm> await_calm() {
+  ClientResult<Stability> await_stability() {
     while (!state_.stopping) {
-      const Calm calm = state_.calm();
-      if (calm.is_settled) return calm;
-      TRY(sleep_until(after(env_.clock.now(), calm.is_healthy ? 2ms : 20ms)));
+      const Stability stability = state_.stability();
+      if (stability.is_settled) return stability;
+      TRY(sleep_until(after(env_.clock.now(), stability.is_healthy ? 2ms : 20ms)));
     }
     return Error(Errc::cancelled);
   }
 
-  bool was_disturbed(const Calm& before) const {
-    const Calm calm = state_.calm();
-    return !calm.is_healthy || calm.disturbances != before.disturbances;
+  bool was_disturbed(const Stability& before) const {
+    const Stability stability = state_.stability();
+    return !stability.is_healthy || stability.disturbances != before.disturbances;
   }
 
   // A stable cluster needs only a few round trips and syncs. It does not wait for any timer.
@@ -160,15 +160,15 @@ class Player {
   ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
     Step step = written;
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
-    if (api == protocol::apis.end()) return Error(Errc::malformed, step.place + ": there is no request " + step.verb);
+    if (api == protocol::apis.end()) return Error(Errc::malformed, step.location + ": there is no request " + step.verb);
 
     const std::string at = take_option(step.request, "at");
-    const Result<protocol::Version> version = draw_version(*api, step);
-    if (!version) return Error(Errc::malformed, step.place + ": " + version.error().detail);
+    const Result<protocol::Version> version = sample_version(*api, step);
+    if (!version) return Error(Errc::malformed, step.location + ": " + version.error().detail);
     if (instead) step.pattern = *instead;
     note_settings(step);
 
-    const Calm before = volatile_since_.value_or(TRY(await_calm()));
+    const Stability before = volatile_since_.value_or(TRY(await_stability()));
     std::string got;
     for (const Time give_up = deadline(); env_.clock.now() < give_up;) {
       Time sent{};
@@ -198,7 +198,7 @@ class Player {
 
   // Samples a version that has all fields of the step and is within the step's option
   // versions=LOW-HIGH.
-  Result<protocol::Version> draw_version(const protocol::ApiInfo& api, Step& step) {
+  Result<protocol::Version> sample_version(const protocol::ApiInfo& api, Step& step) {
     VersionRange range{api.min_version, api.max_version};
     if (const std::string stated = take_option(step.request, "versions"); !stated.empty()) {
       range.low = integer_value<protocol::Version>(stated.substr(0, stated.find('-'))).value_or(range.low);
@@ -260,7 +260,7 @@ class Player {
   }
 
   ClientResult<Value> call(protocol::ApiKey api, protocol::Version version, const Step& step, const std::string& at, Time& sent) {
-    if (const std::uint64_t count = state_.calm().disturbances; std::exchange(disturbances_, count) != count)
+    if (const std::uint64_t count = state_.stability().disturbances; std::exchange(disturbances_, count) != count)
       connections_.clear();
     client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));
     const protocol::AnyMessage& request = protocol::request_of(api);
@@ -280,7 +280,7 @@ class Player {
   // Volatile.
   script::Test script_;
   std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
-  std::optional<Calm> volatile_since_;  // This is set while the test relies on state that a coordinator has only in memory.
+  std::optional<Stability> volatile_since_;  // This is set while the test relies on state that a coordinator has only in memory.
   Sender sender_ = Sender::super_user;
   std::shared_ptr<client::ClientSecurity> own_user_;
   TaskGroup tasks_;

@@ -18,7 +18,7 @@ acl::Binding binding_for(const ScriptedRight& right, const std::string& user) {
       .resource_type = right.type, .name = right.name, .principal = "User:" + user, .host = "*", .operation = right.operation};
 }
 
-acl::Binding draw_pattern(acl::Binding binding, RandomStream& random) {
+acl::Binding sample_pattern(acl::Binding binding, RandomStream& random) {
   const std::uint64_t form = binding.resource_type == acl::ResourceType::cluster ? 0 : random.below(3);
   if (form == 1) binding.name = acl::wildcard;
   if (form == 2) binding.name.resize(1 + random.below(binding.name.size()));
@@ -26,7 +26,7 @@ acl::Binding draw_pattern(acl::Binding binding, RandomStream& random) {
   return binding;
 }
 
-acl::Operation draw_stronger(acl::Operation operation, RandomStream& random) {
+acl::Operation sample_stronger(acl::Operation operation, RandomStream& random) {
   using enum acl::Operation;
   if (random.chance({1, 2})) return operation;
   if (operation == describe) return std::array{read, write, remove, alter}[random.below(4)];
@@ -61,18 +61,18 @@ std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, cons
   return bindings;
 }
 
-std::vector<acl::Binding> draw_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
+std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
                                     RandomStream& random) {
   std::vector<acl::Binding> bindings;
   for (const ScriptedRight& right : rights) {
-    acl::Binding grant = draw_pattern(binding_for(right, user), random);
+    acl::Binding grant = sample_pattern(binding_for(right, user), random);
     const std::uint64_t way = &right == withheld ? 1 + random.below(4) : 0;
-    if (way == 0) grant.operation = draw_stronger(right.operation, random);
+    if (way == 0) grant.operation = sample_stronger(right.operation, random);
     if (way == 1) grant.host = "192.0.2.0/24";
     if (way == 2) grant.principal += "-another";
     if (way != 3) bindings.push_back(grant);
     if (way != 4) continue;
-    bindings.push_back(draw_pattern(binding_for(right, user), random));
+    bindings.push_back(sample_pattern(binding_for(right, user), random));
     bindings.back().permission = acl::Permission::deny;
   }
   return bindings;

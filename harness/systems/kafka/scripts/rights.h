@@ -28,7 +28,7 @@ std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, cons
 
 /// Returns ACLs that give `user` at least these rights, except for `withheld`. The withheld right
 /// is missing, denied, or granted to another host.
-std::vector<acl::Binding> draw_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
+std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
                                     RandomStream& random);
 
 }  // namespace faultline::harness

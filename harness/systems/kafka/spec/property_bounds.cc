@@ -74,7 +74,7 @@ void check_properties(const Scenario& scenario, Problems& problems) {
   }
 }
 
-std::optional<checkers::Finding> judge_samples(const Property& property, const std::vector<MeasureSample>& samples) {
+std::optional<checkers::Finding> check_samples(const Property& property, const std::vector<MeasureSample>& samples) {
   std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") + std::string(name_of(property.measure));
   if (!property.topics.empty()) name += fmt::format(" of {}", fmt::join(property.topics, ", "));
   if (samples.empty()) {

@@ -45,6 +45,6 @@ void check_properties(const Scenario& scenario, Problems& problems);
 
 /// Reports a violated bound as "property-broken" with the worst sample, or "vacuous" if there are
 /// no samples. Requires: the property has no problems.
-std::optional<checkers::Finding> judge_samples(const Property& property, const std::vector<MeasureSample>& samples);
+std::optional<checkers::Finding> check_samples(const Property& property, const std::vector<MeasureSample>& samples);
 
 }  // namespace faultline::harness

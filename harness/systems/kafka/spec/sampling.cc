@@ -12,17 +12,17 @@
 namespace faultline::harness {
 namespace {
 
-class SpecDrawing {
+class SpecSampler {
  public:
-  explicit SpecDrawing(DrawnScenario& drawn) : drawn_(drawn), spec_(spec_of(drawn.scenario)) {}
+  explicit SpecSampler(SampledScenario& sampled) : sampled_(sampled), spec_(spec_of(sampled.scenario)) {}
 
   void run() {
     switch_clients();
-    draw_shape();
-    draw_core_kind();
-    draw_knobs();
+    sample_shape();
+    sample_core_kind();
+    sample_knobs();
     // The monitors know only the records of our own clients, and the rules of our own broker.
-    if (!spec_.programs.empty() || is_like_kafka(drawn_.scenario)) spec_.checks.invariants = false;
+    if (!spec_.programs.empty() || is_like_kafka(sampled_.scenario)) spec_.checks.invariants = false;
   }
 
  private:
@@ -30,13 +30,13 @@ class SpecDrawing {
   // acknowledgements were switched off, the first of them stays on. If the scenario has no such
   // producer, its first producer stays on.
   void switch_clients() {
-    if (std::ranges::count(drawn_.scenario.swarm, SwarmGroup::clients) == 0) return;
+    if (std::ranges::count(sampled_.scenario.swarm, SwarmGroup::clients) == 0) return;
 
     const std::vector<Producer> all = spec_.producers;
     const auto waits = [](const Producer& client) { return client.acks == Acks::all; };
     std::set<std::string> on;
     for (const Producer& client : all) {
-      if (drawn_.stays(SwarmGroup::clients, "producer " + client.name)) on.insert(client.name);
+      if (sampled_.stays(SwarmGroup::clients, "producer " + client.name)) on.insert(client.name);
     }
 
     const bool any = std::any_of(all.begin(), all.end(), [&](const Producer& c) { return waits(c) && on.contains(c.name); });
@@ -44,21 +44,21 @@ class SpecDrawing {
       const auto first = std::find_if(all.begin(), all.end(), waits);
       const Producer& kept = first == all.end() ? all.front() : *first;
       on.insert(kept.name);
-      std::erase(drawn_.mask, "producer " + kept.name + " off");
+      std::erase(sampled_.mask, "producer " + kept.name + " off");
     }
 
     std::vector<std::string> written;
     for (const Producer& client : all) written.insert(written.end(), client.topics.begin(), client.topics.end());
     std::erase_if(spec_.producers, [&](const Producer& client) { return !on.contains(client.name); });
     std::erase_if(spec_.consumers,
-                  [&](const Consumer& client) { return !drawn_.stays(SwarmGroup::clients, "consumer " + client.name); });
-    std::erase_if(spec_.admins, [&](const Admin& client) { return !drawn_.stays(SwarmGroup::clients, "admin " + client.name); });
-    std::erase_if(spec_.groups, [&](const Group& client) { return !drawn_.stays(SwarmGroup::clients, "group " + client.name); });
+                  [&](const Consumer& client) { return !sampled_.stays(SwarmGroup::clients, "consumer " + client.name); });
+    std::erase_if(spec_.admins, [&](const Admin& client) { return !sampled_.stays(SwarmGroup::clients, "admin " + client.name); });
+    std::erase_if(spec_.groups, [&](const Group& client) { return !sampled_.stays(SwarmGroup::clients, "group " + client.name); });
     switch_pipelines();
 
     // A compacted topic is removed with the last client that names it.
     for (const std::string& name : written) {
-      if (!compacts(drawn_.scenario, name) || is_named(name) || spec_.topics.size() == 1) continue;
+      if (!compacts(sampled_.scenario, name) || is_named(name) || spec_.topics.size() == 1) continue;
       std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == name; });
     }
   }
@@ -68,7 +68,7 @@ class SpecDrawing {
   void switch_pipelines() {
     const std::vector<Pipeline> all = spec_.pipelines;
     std::erase_if(spec_.pipelines,
-                  [&](const Pipeline& client) { return !drawn_.stays(SwarmGroup::clients, "pipeline " + client.name); });
+                  [&](const Pipeline& client) { return !sampled_.stays(SwarmGroup::clients, "pipeline " + client.name); });
     for (const Pipeline& pipeline : all) {
       if (!is_named(pipeline.to)) std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == pipeline.to; });
     }
@@ -81,58 +81,58 @@ class SpecDrawing {
     const auto aims_at = [&](const FaultParameters& fault) {
       return parse_target(fault.node).value_or(Target()).partition.starts_with(topic + "-");
     };
-    return has_transactions(drawn_.scenario, topic) || used_by(spec_.producers) || used_by(spec_.consumers) ||
-           used_by(spec_.groups) || used_by(spec_.pipelines) || std::ranges::any_of(drawn_.scenario.faults, aims_at) ||
-           std::ranges::any_of(drawn_.scenario.chaos.families, [&](const auto& family) { return aims_at(family.second); });
+    return has_transactions(sampled_.scenario, topic) || used_by(spec_.producers) || used_by(spec_.consumers) ||
+           used_by(spec_.groups) || used_by(spec_.pipelines) || std::ranges::any_of(sampled_.scenario.faults, aims_at) ||
+           std::ranges::any_of(sampled_.scenario.chaos.families, [&](const auto& family) { return aims_at(family.second); });
   }
 
-  void draw_shape() {
+  void sample_shape() {
     Cluster& cluster = spec_.cluster;
-    drawn_.fix("brokers", cluster.brokers);
-    drawn_.fix("voters", cluster.voters);
-    drawn_.fix("racks", cluster.racks);
-    drawn_.fix("directories", cluster.directories);
-    for (Topic& topic : spec_.topics) drawn_.fix("partitions of " + topic.name, topic.partitions);
+    sampled_.fix("brokers", cluster.brokers);
+    sampled_.fix("voters", cluster.voters);
+    sampled_.fix("racks", cluster.racks);
+    sampled_.fix("directories", cluster.directories);
+    for (Topic& topic : spec_.topics) sampled_.fix("partitions of " + topic.name, topic.partitions);
     if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
     // Renaming this stream would change the values that each seed samples.
-    const bool dedicated = drawn_.source.child("cluster").stream("controllers_apart").chance({1, 2});
+    const bool dedicated = sampled_.source.child("cluster").stream("controllers_apart").chance({1, 2});
     cluster.dedicated_controllers = {dedicated, dedicated};
     if (!dedicated && cluster.voters.high > cluster.brokers.high) cluster.voters = cluster.brokers;
-    drawn_.mask.emplace_back(dedicated ? "dedicated controllers" : "controllers are brokers");
+    sampled_.mask.emplace_back(dedicated ? "dedicated controllers" : "controllers are brokers");
   }
 
-  void draw_core_kind() {
+  void sample_core_kind() {
     CoreKind& core = spec_.liveness.core;
     if (core != CoreKind::either) return;
-    core = drawn_.source.child("cluster").stream("core").chance({1, 2}) ? CoreKind::majority : CoreKind::all;
-    drawn_.mask.push_back("core = " + std::string(name_of(core)));
+    core = sampled_.source.child("cluster").stream("core").chance({1, 2}) ? CoreKind::majority : CoreKind::all;
+    sampled_.mask.push_back("core = " + std::string(name_of(core)));
     if (core != CoreKind::majority) return;
     // If the voters changed, the check could not tell which servers are a majority.
     std::erase_if(spec_.admins, [&](const Admin& admin) {
       const bool changes_voters = std::ranges::count(admin.actions, AdminAction::change_voters) > 0;
-      if (changes_voters) drawn_.mask.push_back("admin " + admin.name + " off");
+      if (changes_voters) sampled_.mask.push_back("admin " + admin.name + " off");
       return changes_voters;
     });
   }
 
-  void draw_knobs() {
+  void sample_knobs() {
     for (const auto& [key, knob] : spec_.knobs) {
-      if (!drawn_.stays(SwarmGroup::knobs, "knob " + key)) continue;
-      RandomStream random = drawn_.source.child("knobs").stream(key);
+      if (!sampled_.stays(SwarmGroup::knobs, "knob " + key)) continue;
+      RandomStream random = sampled_.source.child("knobs").stream(key);
       const std::string value = knob.range ? std::to_string(random.between(knob.range->low, knob.range->high))
                                            : random.pick(std::span<const ConfigText>(knob.one_of)).text;
       spec_.cluster.config[key] = ConfigText{value};
-      drawn_.mask.push_back("knob " + key + " = " + value);
+      sampled_.mask.push_back("knob " + key + " = " + value);
     }
     spec_.knobs.clear();
   }
 
-  DrawnScenario& drawn_;
+  SampledScenario& sampled_;
   KafkaSpec& spec_;
 };
 
 }  // namespace
 
-void KafkaSystem::draw(DrawnScenario& drawn) const { SpecDrawing(drawn).run(); }
+void KafkaSystem::sample(SampledScenario& sampled) const { SpecSampler(sampled).run(); }
 
 }  // namespace faultline::harness

@@ -19,12 +19,12 @@ namespace {
 bool all_brokers_vote(const Scenario& scenario) {
   const Cluster& cluster = spec_of(scenario).cluster;
   if (any_admin_does(scenario, AdminAction::change_voters) || cluster.dedicated_controllers.high) return false;
-  Scenario drawn(*scenario.system);
+  Scenario sampled(*scenario.system);
   for (std::int64_t brokers = cluster.brokers.low; brokers <= cluster.brokers.high; ++brokers) {
     for (std::int64_t voters = cluster.voters.low; voters <= cluster.voters.high; ++voters) {
-      spec_of(drawn).cluster.brokers = {brokers, brokers};
-      spec_of(drawn).cluster.voters = {voters, voters};
-      if (std::ssize(voter_names(drawn)) < brokers) return false;
+      spec_of(sampled).cluster.brokers = {brokers, brokers};
+      spec_of(sampled).cluster.voters = {voters, voters};
+      if (std::ssize(voter_names(sampled)) < brokers) return false;
     }
   }
   return true;

@@ -88,7 +88,7 @@ class FinalReader {
 
     const std::int64_t start = TRY(consumer.beginning_offsets({partition}, recording_.deadline())).at(partition);
     consumer.assign({partition});
-    consumer.seek(partition, client::Place::offset(start));
+    consumer.seek(partition, client::Position::offset(start));
 
     Time progress_by = recording_.deadline();
     for (std::int64_t position = start; position < end;) {

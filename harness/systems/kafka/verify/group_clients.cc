@@ -66,7 +66,7 @@ class GroupMember : public RecordedMember {
     config.rebalance_timeout = member_rebalance_timeout;
 
     const client::GroupHooks hooks{
-        .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
+        .find_positions = [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
         .before_revoking = work.before_revoking,
         .after_change = [this] { record_owned(); },
     };
@@ -91,12 +91,12 @@ class GroupMember : public RecordedMember {
   }
 
   // A group without an offset begins at 0, so that it owes every record.
-  client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions) {
+  client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions) {
     client::Offsets offsets = TRY(fetch_offsets(partitions));
-    client::Places places;
-    for (const TopicPartition& partition : partitions) places[partition] = client::Place::offset(offsets[partition]);
+    client::Positions positions;
+    for (const TopicPartition& partition : partitions) positions[partition] = client::Position::offset(offsets[partition]);
     record_seek(recording_.listed(partitions, offsets));
-    return places;
+    return positions;
   }
 
   // A member never goes back, because a deposed leader also calls a position out of range that lies beyond its own end. The seek
@@ -109,7 +109,7 @@ class GroupMember : public RecordedMember {
     if (!starts || !positions.contains(failed.partition)) return;
     const std::int64_t next = std::max(positions.at(failed.partition), starts->at(failed.partition));
     record_seek(recording_.listed({failed.partition}, {{failed.partition, next}}));
-    consumer_->reader().seek(failed.partition, client::Place::offset(next));
+    consumer_->reader().seek(failed.partition, client::Position::offset(next));
   }
 
   void record_owned() {

@@ -60,7 +60,7 @@ client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operati
 
 Time AccessLoad::deadline() const { return after(env_.clock.now(), own_request_timeout); }
 
-SimulatedUser& AccessLoad::draw_user() {
+SimulatedUser& AccessLoad::sample_user() {
   std::deque<SimulatedUser>& users = state_.security->users();
   return users[users.size() - 1 - random_.below(std::min<std::uint64_t>(users.size(), users_in_use))];
 }
@@ -79,7 +79,7 @@ void AccessLoad::change_access() {
     return change_password(user);
   }
   if (step < 5) return cluster.renew_any_certificate(random_);
-  SimulatedUser& user = draw_user();
+  SimulatedUser& user = sample_user();
   if (step < 6) return cluster.distrust(user);
   if (step < 7) return delete_password(user);
   if (step < 12) return change_password(user);
@@ -130,7 +130,7 @@ void AccessLoad::change_acl(SimulatedUser& user, SimulatedUser::Acl& acl) {
 
 void AccessLoad::try_access() {
   if (state_.security->users().empty()) return;
-  const SimulatedUser& user = draw_user();
+  const SimulatedUser& user = sample_user();
   const std::vector<std::string> brokers = broker_names(state_.scenario);
   const std::string& broker = brokers[random_.below(brokers.size())];
   if (random_.below(8) == 0) {
@@ -155,8 +155,8 @@ std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user
   // A refused certificate looks much like a broken connection, so only accepted certificates are
   // checked.
   if (!opened && opened.error().code != ErrorCode::sasl_authentication_failed) return nullptr;
-  judge(user.trusted, broker, started, true);
-  judge(password.right, broker, known_until, opened.has_value());
+  check(user.trusted, broker, started, true);
+  check(password.right, broker, known_until, opened.has_value());
   if (!opened) return nullptr;
   cluster.servers.honoured(server_id(broker), password.right);
   return *std::move(opened);
@@ -171,15 +171,15 @@ void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& ac
   const Time invoked = state_.now();
   const Time known_until = servers.known_until(server_id(broker));
   const client::ClientResult<ErrorCode> code = ask_for(*connection, acl.operation, user.name, deadline());
-  if (!code) return state_.judge_error(node_, code.error());
-  if (*code == ErrorCode::topic_authorization_failed) return judge(acl.right, broker, known_until, false);
+  if (!code) return state_.check_error(node_, code.error());
+  if (*code == ErrorCode::topic_authorization_failed) return check(acl.right, broker, known_until, false);
   if (*code != ErrorCode::none && *code != ErrorCode::unknown_topic_or_partition) return;
   // The controller authorizes a forwarded request again, and the controller knows all changes.
-  judge(acl.right, broker, acl.operation == acl::Operation::create ? invoked : known_until, true);
+  check(acl.right, broker, acl.operation == acl::Operation::create ? invoked : known_until, true);
   servers.honoured(server_id(broker), acl.right);
 }
 
-void AccessLoad::judge(const checkers::Right& right, const std::string& broker, Time known_until, bool passed) {
+void AccessLoad::check(const checkers::Right& right, const std::string& broker, Time known_until, bool passed) {
   ++(passed ? state_.security->attempts_passed : state_.security->attempts_refused);
   state_.report(rule_sets::accesses, check_access(right, {server_id(broker), known_until, state_.now(), passed}));
 }

@@ -30,7 +30,7 @@ class AccessLoad {
   void try_access();
 
  private:
-  SimulatedUser& draw_user();
+  SimulatedUser& sample_user();
   Time deadline() const;
   void change_password(SimulatedUser& user);
   void delete_password(SimulatedUser& user);
@@ -40,7 +40,7 @@ class AccessLoad {
   std::unique_ptr<client::Connection> log_in(const SimulatedUser& user, const SimulatedUser::Password& password,
                                              const std::string& broker);
   void try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl, const std::string& broker);
-  void judge(const checkers::Right& right, const std::string& broker, Time known_until, bool passed);
+  void check(const checkers::Right& right, const std::string& broker, Time known_until, bool passed);
 
   // Constant after construction.
   Env& env_;

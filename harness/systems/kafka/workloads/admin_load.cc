@@ -58,33 +58,33 @@ class AdminLoad {
     return config;
   }
   Time deadline() const { return after(env_.clock.now(), own_request_timeout); }
-  std::string draw_topic() { return node_ + "-scratch-" + std::to_string(actions_.below(scratch_topics)); }
+  std::string sample_topic() { return node_ + "-scratch-" + std::to_string(actions_.below(scratch_topics)); }
 
   void act(AdminAction action) {
     switch (action) {
       case AdminAction::create_topic: {
-        const std::string topic = draw_topic();
+        const std::string topic = sample_topic();
         const auto partitions = static_cast<std::int32_t>(actions_.between(1, max_partitions));
         return told(
             admin_.create_topic({.name = topic, .partitions = partitions, .replication_factor = 1, .configs = {}}, deadline()));
       }
       case AdminAction::change_access: return access_.change_access();
       case AdminAction::try_access: return access_.try_access();
-      case AdminAction::delete_topic: return told(admin_.delete_topic(draw_topic(), deadline()));
+      case AdminAction::delete_topic: return told(admin_.delete_topic(sample_topic(), deadline()));
       case AdminAction::create_partitions: {
-        const std::string topic = draw_topic();
+        const std::string topic = sample_topic();
         const auto total = static_cast<std::int32_t>(actions_.between(2, 2 * max_partitions));
         return told(admin_.create_partitions(topic, total, deadline()));
       }
       case AdminAction::delete_records: return delete_records();
       case AdminAction::list_offsets: {
-        list(client::latest_offset, draw_partition());
+        list(client::latest_offset, sample_partition());
         return;
       }
       case AdminAction::reassign: return reassign();
       case AdminAction::alter_config: return alter_config();
       case AdminAction::preferred_leader: {
-        const std::vector<TopicPartition> one{draw_partition()};
+        const std::vector<TopicPartition> one{sample_partition()};
         return told(admin_.elect_leaders(protocol::ElectionType::preferred, one, deadline()));
       }
       case AdminAction::change_voters: return change_voters();
@@ -106,7 +106,7 @@ class AdminLoad {
     one.clean_up();
   }
 
-  TopicPartition draw_partition() {
+  TopicPartition sample_partition() {
     const std::vector<TopicPartition> partitions = state_.partitions_of({});
     return actions_.pick(std::span<const TopicPartition>(partitions));
   }
@@ -114,12 +114,12 @@ class AdminLoad {
   std::optional<std::int64_t> list(std::int64_t which, const TopicPartition& partition) {
     const auto found = admin_.offsets({{partition, which}}, deadline());
     if (!found) {
-      state_.judge_error(node_, found.error());
+      state_.check_error(node_, found.error());
       return std::nullopt;
     }
     const auto& offset = found->at(partition);
     if (!offset) {
-      state_.judge_error(node_, offset.error());
+      state_.check_error(node_, offset.error());
       return std::nullopt;
     }
     return offset->offset;
@@ -127,13 +127,13 @@ class AdminLoad {
 
   // The records may be deleted as soon as the request is sent, whatever the response says.
   void delete_records() {
-    const TopicPartition partition = draw_partition();
-    const std::uint64_t draw = actions_.next();
+    const TopicPartition partition = sample_partition();
+    const std::uint64_t sample = actions_.next();
     const std::optional<std::uint64_t> life = state_.remade.life(partition.topic);
     const std::optional<std::int64_t> start = list(client::earliest_offset, partition);
     const std::optional<std::int64_t> end = list(client::latest_offset, partition);
     if (!start || !end || *end <= *start) return;
-    const std::int64_t offset = *start + static_cast<std::int64_t>(draw % static_cast<std::uint64_t>(*end - *start + 1));
+    const std::int64_t offset = *start + static_cast<std::int64_t>(sample % static_cast<std::uint64_t>(*end - *start + 1));
     std::int64_t& deleted_below = state_.deleted_below[partition];
     deleted_below = std::max(deleted_below, offset);
     const client::ClientResult<std::int64_t> low = admin_.delete_records(partition, offset, deadline());
@@ -144,7 +144,7 @@ class AdminLoad {
   }
 
   void recreate_topic() {
-    const std::string topic = draw_partition().topic;
+    const std::string topic = sample_partition().topic;
     const std::optional<Uuid> id = state_.remade.standing(topic);
     if (!id) return;  // Another admin is already recreating the topic.
     state_.topic_goes(topic, node_);
@@ -152,7 +152,7 @@ class AdminLoad {
   }
 
   void alter_config() {
-    const std::string topic = draw_partition().topic;
+    const std::string topic = sample_partition().topic;
     const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max);
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{{.name = "segment.bytes", .value = std::to_string(bytes)}};
@@ -175,7 +175,7 @@ class AdminLoad {
 
   // Moves a partition to randomly chosen brokers, and keeps its number of replicas.
   void reassign() {
-    const TopicPartition partition = draw_partition();
+    const TopicPartition partition = sample_partition();
     std::vector<std::int32_t> brokers;
     for (const std::string& name : broker_names(state_.scenario)) brokers.push_back(server_id(name));
     const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
@@ -219,7 +219,7 @@ class AdminLoad {
 
   template <class T>
   void told(const client::ClientResult<T>& result) {
-    if (!result) state_.judge_error(node_, result.error());
+    if (!result) state_.check_error(node_, result.error());
   }
 
   // Constant after construction.

@@ -33,11 +33,11 @@ bool proves_nothing(const client::ClientError& error) {
 }  // namespace
 
 ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
-                                 RandomStream& draws)
+                                 RandomStream& stream)
     : state(run_state),
       admin(of_node),
       cluster(of_node.cluster()),
-      random(draws),
+      random(stream),
       name("conformance-" + std::to_string(++run_state.conformance_tests)),
       partition{name, 0},
       node(sender),
@@ -73,9 +73,9 @@ ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome, std:
 ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string_view what,
                                            const std::function<ClientResult<bool>()>& has_happened) {
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
-    const ClientResult<bool> answer = has_happened();
-    if (!answer && !answer.error().retriable()) return answer.error();
-    if (answer && *answer) {
+    const ClientResult<bool> response = has_happened();
+    if (!response && !response.error().retriable()) return response.error();
+    if (response && *response) {
       state.run.count(rule_sets::waits);
       return {};
     }

@@ -32,7 +32,7 @@ class ConformanceTest {
   template <class T = void>
   using Step = client::ClientResult<T>;
 
-  ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node, RandomStream& draws);
+  ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node, RandomStream& random);
   /// Deletes the test's topic, if that succeeds immediately.
   void clean_up();
 

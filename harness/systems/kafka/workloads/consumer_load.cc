@@ -30,12 +30,12 @@ class ConsumerLoad {
 
   void run() {
     assign();
-    Time next_seek = draw_next_seek();
+    Time next_seek = sample_next_seek();
     while (!state_.stopping) {
       if (!poll()) return;
       if (env_.clock.now() >= next_seek) {
         seek_somewhere();
-        next_seek = draw_next_seek();
+        next_seek = sample_next_seek();
       }
       const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
       if (!sleep_until(after(env_.clock.now(), wait))) return;
@@ -64,7 +64,7 @@ class ConsumerLoad {
     for (const TopicPartition& partition : partitions_) records.push_back({state_.history_partition(partition)});
     state_.record_positioning(OperationKind::assign, process_, records);
     consumer_.assign(partitions_);
-    const client::Place start = spec_.start == StartAt::earliest ? client::Place::earliest() : client::Place::latest();
+    const client::Position start = spec_.start == StartAt::earliest ? client::Position::earliest() : client::Position::latest();
     for (const TopicPartition& partition : partitions_) consumer_.seek(partition, start);
   }
 
@@ -108,7 +108,7 @@ class ConsumerLoad {
       const auto sent = resumes_at_.find(record.partition);
       if (sent == resumes_at_.end()) continue;
       if (sent->second != record.offset && !state_.remade.any()) {
-        state_.surprise(node_, "wrong-position",
+        state_.unexpected_error(node_, "wrong-position",
                         "sent to offset " + std::to_string(sent->second) + " of " + to_string(record.partition) +
                             ", the consumer goes on at " + std::to_string(record.offset));
       }
@@ -119,31 +119,31 @@ class ConsumerLoad {
   // Recovers as a user would. Restarts at the log start if the position no longer exists, and skips
   // unreadable records.
   void recover(const client::PartitionError& failed) {
-    state_.judge_error(node_, failed.error);
+    state_.check_error(node_, failed.error);
     resumes_at_.erase(failed.partition);
     if (failed.error.code == protocol::ErrorCode::offset_out_of_range || failed.position < 0) {
-      seek(failed.partition, client::Place::earliest(), checkers::no_offset);
+      seek(failed.partition, client::Position::earliest(), checkers::no_offset);
     } else {
-      seek(failed.partition, client::Place::offset(failed.position + 1), failed.position + 1);
+      seek(failed.partition, client::Position::offset(failed.position + 1), failed.position + 1);
     }
   }
 
-  void seek(const TopicPartition& partition, client::Place place, std::int64_t offset) {
+  void seek(const TopicPartition& partition, client::Position position, std::int64_t offset) {
     state_.record_positioning(OperationKind::seek, process_, state_.positions_in(partition, offset));
-    consumer_.seek(partition, place);
+    consumer_.seek(partition, position);
   }
 
-  Time draw_next_seek() {
+  Time sample_next_seek() {
     return spec_.seek_every == Duration{} ? no_deadline : after(env_.clock.now(), seeks_.exponential(spec_.seek_every));
   }
 
   void seek_somewhere() {
     const auto& partition = seeks_.pick(std::span<const TopicPartition>(partitions_));
     const std::optional<std::int64_t> position = consumer_.position(partition);
-    const std::uint64_t draw = seeks_.next();
+    const std::uint64_t sample = seeks_.next();
     if (!position) return;
-    const auto offset = static_cast<std::int64_t>(draw % (static_cast<std::uint64_t>(*position) + 1));
-    seek(partition, client::Place::offset(offset), offset);
+    const auto offset = static_cast<std::int64_t>(sample % (static_cast<std::uint64_t>(*position) + 1));
+    seek(partition, client::Position::offset(offset), offset);
     const bool has_holes = compacts(state_.scenario, partition.topic) || has_transactions(state_.scenario, partition.topic);
     if (!has_holes) resumes_at_[partition] = offset;
   }

@@ -19,7 +19,7 @@ using client::ClientResult;
 using client::ConsumerRecord;
 using protocol::ErrorCode;
 
-constexpr Duration answer_timeout = 3s;
+constexpr Duration response_timeout = 3s;
 constexpr std::int32_t fetch_bytes = 1 << 20;
 constexpr std::size_t decompressed_bytes_max = 64 << 20;
 
@@ -30,16 +30,16 @@ bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
 
 }  // namespace
 
-Survey::Survey(Env& env, RunState& state)
+FinalChecks::FinalChecks(Env& env, RunState& state)
     : env_(env), state_(state), cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
 
-Time Survey::soon() const { return after(env_.clock.now(), answer_timeout); }
+Time FinalChecks::soon() const { return after(env_.clock.now(), response_timeout); }
 
-void Survey::add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
+void FinalChecks::add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
   state_.report({{.anomaly = std::string(anomaly), .subject = partition, .sentence = say("{}: {}", to_string(partition), what)}});
 }
 
-ClientResult<> Survey::ask(const TopicPartition& partition, const Records& records) {
+ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& records) {
   if (records.empty()) return {};
 
   const auto gone = state_.gone_below.find(partition);
@@ -67,7 +67,7 @@ ClientResult<> Survey::ask(const TopicPartition& partition, const Records& recor
   return {};
 }
 
-ClientResult<client::FoundOffset> Survey::look_up(const TopicPartition& partition, std::int64_t timestamp) {
+ClientResult<client::FoundOffset> FinalChecks::look_up(const TopicPartition& partition, std::int64_t timestamp) {
   const auto found = TRY(list_offsets(cluster_, {{partition, timestamp}}, client::Isolation::read_uncommitted, soon()));
   return found.at(partition);
 }
@@ -75,9 +75,9 @@ ClientResult<client::FoundOffset> Survey::look_up(const TopicPartition& partitio
 // Reports a mismatch only if it persists. A deposed leader may respond with stale data, and
 // retention may have deleted records since the read. Both effects disappear when the reads and
 // requests are repeated.
-ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
+ClientResult<> FinalChecks::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
   const Time since = doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
-  if (env_.clock.now() - since >= answer_timeout) {
+  if (env_.clock.now() - since >= response_timeout) {
     add(anomaly, partition, what);
     return {};
   }
@@ -85,20 +85,20 @@ ClientResult<> Survey::doubt(std::string_view anomaly, const TopicPartition& par
   return client::ClientError(ErrorCode::offset_not_available, to_text(what));
 }
 
-ClientResult<> Survey::ask_by_time(const TopicPartition& partition, const Records& records) {
+ClientResult<> FinalChecks::ask_by_time(const TopicPartition& partition, const Records& records) {
   const std::int64_t wanted = records[records.size() / 2].timestamp_ms;
   const ConsumerRecord& first = *std::ranges::find_if(records, [&](const auto& record) { return record.timestamp_ms >= wanted; });
-  const client::FoundOffset answer = TRY(look_up(partition, wanted));
+  const client::FoundOffset response = TRY(look_up(partition, wanted));
   state_.run.count(rule_sets::time_lookups);
-  if (answer.offset == first.offset) return {};
+  if (response.offset == first.offset) return {};
   return doubt(checkers::anomaly::wrong_time_lookup, partition,
                say("the first record at or after {} ms is at offset {}, and ListOffsets returns {}", wanted, Offset{first.offset},
-                   Offset{answer.offset}));
+                   Offset{response.offset}));
 }
 
 // An epoch ends where the next epoch begins (KIP-101). That is the first record of the next epoch,
 // because every offset has a record.
-ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Records& records) {
+ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition, const Records& records) {
   std::map<std::int32_t, std::int64_t> ends;
   for (const ConsumerRecord& record : records) ends[record.leader_epoch] = record.offset + 1;
 
@@ -110,31 +110,31 @@ ClientResult<> Survey::ask_for_epochs(const TopicPartition& partition, const Rec
     if (response.topics.size() != 1 || response.topics[0].partitions.size() != 1) {
       return client::ClientError(ErrorCode::unknown_server_error, "OffsetForLeaderEpoch");
     }
-    const auto& answer = response.topics[0].partitions[0];
-    if (answer.error_code != ErrorCode::none) {
+    const auto& reply = response.topics[0].partitions[0];
+    if (reply.error_code != ErrorCode::none) {
       cluster_.mark_stale(partition.topic);
-      return client::ClientError(answer.error_code, "OffsetForLeaderEpoch");
+      return client::ClientError(reply.error_code, "OffsetForLeaderEpoch");
     }
 
     state_.run.count(rule_sets::epoch_ends);
     // A write with an unknown outcome may still have been appended after the newest record.
     const bool is_newest = epoch == records.back().leader_epoch;
-    const bool is_end = answer.end_offset == end || (is_newest && answer.end_offset > end);
+    const bool is_end = reply.end_offset == end || (is_newest && reply.end_offset > end);
     // Compaction may have removed the last records of the epoch.
     const auto next = std::ranges::lower_bound(records, end, {}, &ConsumerRecord::offset);
-    const bool in_hole = next != records.end() && answer.end_offset > end && answer.end_offset <= next->offset;
+    const bool in_hole = next != records.end() && reply.end_offset > end && reply.end_offset <= next->offset;
     const bool is_compacted_end = in_hole && compacts(state_.scenario, partition.topic);
-    if (answer.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
+    if (reply.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
               say("leader epoch {} ends at {}, and OffsetForLeaderEpoch returns epoch {}, {}", epoch, Offset{end},
-                  answer.leader_epoch, Offset{answer.end_offset})));
+                  reply.leader_epoch, Offset{reply.end_offset})));
   }
   return {};
 }
 
 // A follower returns no records if it has not learned the high watermark yet or times out. Any
 // records that it returns must match the leader's records (KIP-392).
-void Survey::read_from_followers(const TopicPartition& partition, const Records& records) {
+void FinalChecks::read_from_followers(const TopicPartition& partition, const Records& records) {
   const client::PartitionMetadata* known = cluster_.metadata().partition(partition);
   const std::optional<client::Leader> leader = cluster_.known_leader(partition);
   // Fetch by the id that was read, because a lagging broker may still serve an older topic of that

@@ -16,9 +16,9 @@
 
 namespace faultline::harness {
 
-class Survey {
+class FinalChecks {
  public:
-  Survey(Env& env, RunState& state);
+  FinalChecks(Env& env, RunState& state);
 
   /// Requires: `records` are all records of the partition, and no producer writes to it any more.
   /// Returns: an error if a query got no usable response. The caller must then read the partition

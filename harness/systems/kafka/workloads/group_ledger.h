@@ -37,8 +37,8 @@ inline constexpr std::string_view group_behind = "group-behind";
 
 struct GroupLedger {
   /// Why the groups have not proven that they work again; empty if they have.
-  Shortfall missing_progress() const {
-    for (const auto& [group, partitions] : owed) {
+  LivenessFailure missing_progress() const {
+    for (const auto& [group, partitions] : required) {
       if (partitions.empty()) continue;
       const auto& [partition, offset] = *partitions.begin();
       const auto error = last_errors.find(group);
@@ -52,7 +52,7 @@ struct GroupLedger {
 
   std::map<std::string, MemberLife> members;  // The members, keyed by node.
   /// The offsets that each group must still commit. Tracked from the moment of healing.
-  std::map<std::string, std::map<TopicPartition, std::int64_t>> owed;
+  std::map<std::string, std::map<TopicPartition, std::int64_t>> required;
   std::set<std::pair<std::string, TopicPartition>> ever_committed;  // Each entry is (group, partition).
   std::map<std::string, std::string> last_errors;  // The last error of each group.
   // Counts of the operations that succeeded before healing.

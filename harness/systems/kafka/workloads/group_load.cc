@@ -114,7 +114,7 @@ void demand_progress_of_groups(RunState& state) {
   for (const Members* group : groups_of(state.scenario)) {
     for (const TopicPartition& partition : state.partitions_of(topics_read_by(state.scenario, *group))) {
       const auto& acknowledged = state.acknowledged[partition];
-      state.groups.owed[group->name][partition] = acknowledged.empty() ? 0 : acknowledged.rbegin()->first + 1;
+      state.groups.required[group->name][partition] = acknowledged.empty() ? 0 : acknowledged.rbegin()->first + 1;
     }
   }
 }

@@ -64,7 +64,7 @@ bool has_id_expired(const RunState& state, ErrorCode code) {
 // The first member subscribes to all topics, so that the group must consume all of them. The other
 // members keep their subscriptions across restarts, because a classic group does not notice when a
 // static member returns with a different subscription.
-std::vector<std::string> draw_topics(const RunState& state, const Members& spec, const MemberLife& life) {
+std::vector<std::string> sample_topics(const RunState& state, const Members& spec, const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
   if (!spec.subsets || life.index == 0) return topics;
   RandomStream random = state.client_source(life.node).stream("topics");
@@ -83,9 +83,9 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
     ++state.groups.commits;
     return;
   }
-  std::erase_if(state.groups.owed.at(group), [this](const auto& owed) {
-    const auto paid = offsets.find(owed.first);
-    return paid != offsets.end() && paid->second >= owed.second;
+  std::erase_if(state.groups.required.at(group), [this](const auto& required) {
+    const auto paid = offsets.find(required.first);
+    return paid != offsets.end() && paid->second >= required.second;
   });
 }
 
@@ -97,14 +97,14 @@ Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes
       times_(times),
       life_(life),
       source_(state.client_source(life.node).child(std::to_string(life.starts++))),
-      topics_(draw_topics(state, spec, life)),
+      topics_(sample_topics(state, spec, life)),
       pauses_(stream("pause")),
       stays_(stream("stay")) {
   if (life.process.has_value()) record_rebalance({}, -1);
   life.process = process_;
 }
 
-bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.groups.owed.at(spec_.name).empty()); }
+bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.groups.required.at(spec_.name).empty()); }
 
 void Member::run(const Work& work) {
   const std::vector<TopicPartition> wanted = state_.partitions_of(topics_);
@@ -133,7 +133,7 @@ client::ConsumerConfig Member::consumer_config() const {
   return config;
 }
 
-client::GroupConfig Member::draw_config() {
+client::GroupConfig Member::sample_config() {
   client::GroupConfig config;
   config.group_id = spec_.name;
   if (spec_.is_static) config.instance_id = life_.node;
@@ -147,9 +147,9 @@ client::GroupConfig Member::draw_config() {
     config.without_coordinator = spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
   }
 
-  const GroupProtocol drawn = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
-  config.protocol = static_cast<client::GroupProtocol>(drawn);  // Both enums list their values in the same order.
-  if (drawn != GroupProtocol::consumer) return config;
+  const GroupProtocol sampled = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
+  config.protocol = static_cast<client::GroupProtocol>(sampled);  // Both enums list their values in the same order.
+  if (sampled != GroupProtocol::consumer) return config;
   if (spec_.assignor == Assignor::range) config.assignor = "range";
   if (!spec_.regex) return config;
   std::string& pattern = config.pattern.emplace();
@@ -160,11 +160,11 @@ client::GroupConfig Member::draw_config() {
 // Runs one membership, from joining the group to leaving it.
 void Member::stay(const Work& work) {
   const client::GroupHooks hooks{
-      .find_places = [this](const client::PartitionSet& partitions) { return find_places(partitions); },
+      .find_positions = [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
       .before_revoking = work.before_revoking,
       .after_change = [this] { record_owned(); },
   };
-  client::GroupConsumer consumer(env_, consumer_config(), draw_config(), hooks, "member-" + std::to_string(joins_++));
+  client::GroupConsumer consumer(env_, consumer_config(), sample_config(), hooks, "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
@@ -204,10 +204,10 @@ void Member::spend(const Range<Duration>& time) {
 
 bool Member::can_pay() const {
   if (!state_.stopping) return false;
-  const client::Offsets& owed = state_.groups.owed.at(spec_.name);
+  const client::Offsets& required = state_.groups.required.at(spec_.name);
   return std::ranges::any_of(consumer_->positions(), [&](const auto& position) {
-    const auto found = owed.find(position.first);
-    return found != owed.end() && position.second >= found->second;
+    const auto found = required.find(position.first);
+    return found != required.end() && position.second >= found->second;
   });
 }
 
@@ -222,25 +222,25 @@ client::ClientResult<client::Offsets> Member::fetch_offsets(const client::Partit
   return offsets;
 }
 
-client::ClientResult<client::Places> Member::find_places(const client::PartitionSet& partitions) {
+client::ClientResult<client::Positions> Member::find_positions(const client::PartitionSet& partitions) {
   client::Offsets offsets = TRY(fetch_offsets(partitions));
-  client::Places places;
+  client::Positions positions;
   for (const TopicPartition& partition : partitions) {
     // A new group begins at the log start, so that it must consume every record. `reset` applies
     // only if a group has lost its offsets.
     const bool is_lost = !offsets.contains(partition) && state_.groups.ever_committed.contains({spec_.name, partition});
     const bool jumps = is_lost && reset_of(state_.scenario, spec_) == StartAt::latest;
-    places[partition] = jumps ? client::Place::latest() : client::Place::offset(offsets[partition]);
+    positions[partition] = jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);
   }
   record_seek(state_.listed(partitions, offsets));
-  return places;
+  return positions;
 }
 
 // A member continues at the log start if its position was deleted, and skips unreadable records.
 // The member never seeks backwards, because a deposed leader also reports a position past its own
 // log end as out of range.
 void Member::recover(const client::PartitionError& failed) {
-  state_.judge_error(life_.node, failed.error);
+  state_.check_error(life_.node, failed.error);
   if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;  // The broker will repair the batch.
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
@@ -249,18 +249,18 @@ void Member::recover(const client::PartitionError& failed) {
     next = starts->at(failed.partition);
   }
   record_seek(state_.positions_in(failed.partition, next));
-  consumer_->reader().seek(failed.partition, client::Place::offset(next));
+  consumer_->reader().seek(failed.partition, client::Position::offset(next));
 }
 
 std::string Member::note(const client::ClientResult<>& result) {
   if (result) return {};
   const client::ClientError& error = result.error();
   if (error.is_transport()) {
-    state_.judge_error(life_.node, error);
+    state_.check_error(life_.node, error);
   } else if (!error.retriable() && !is_fencing(error.code)) {
     const bool is_expected =
         lacks_assignor(spec_, error.code) || has_lost_group(state_.scenario, error.code) || has_id_expired(state_, error.code);
-    if (!is_expected) state_.surprise_at(life_.node, error);
+    if (!is_expected) state_.unexpected_error_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);
 }

@@ -4,7 +4,7 @@
 //
 // The history records each change of the member's partitions as a `rebalance`, including the loss
 // of all partitions. After the workload, the members continue until their group has committed each
-// partition up to the last record acknowledged by then (GroupLedger::owed).
+// partition up to the last record acknowledged by then (GroupLedger::required).
 #pragma once
 
 #include <functional>
@@ -63,9 +63,9 @@ class Member : public RecordedMember {
  private:
   bool is_done() const;
   client::ConsumerConfig consumer_config() const;
-  client::GroupConfig draw_config();
+  client::GroupConfig sample_config();
   void stay(const Work& work);
-  client::ClientResult<client::Places> find_places(const client::PartitionSet& partitions);
+  client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
   void record_owned();
 

@@ -28,7 +28,7 @@ constexpr auto oldest_versions = std::to_array<std::pair<ApiKey, protocol::Versi
 
 }  // namespace
 
-void draw_versions(client::ConnectionConfig& config, RandomStream random) {
+void sample_versions(client::ConnectionConfig& config, RandomStream random) {
   for (const auto& [api, oldest] : oldest_versions) {
     const std::int64_t version = random.between(std::int64_t{oldest}, std::int64_t{protocol::api_info(api).max_version});
     config.versions_max[static_cast<std::int16_t>(api)] = static_cast<std::int16_t>(version);

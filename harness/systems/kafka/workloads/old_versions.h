@@ -7,6 +7,6 @@
 
 namespace faultline::harness {
 
-void draw_versions(client::ConnectionConfig& config, RandomStream random);
+void sample_versions(client::ConnectionConfig& config, RandomStream random);
 
 }  // namespace faultline::harness

@@ -128,7 +128,7 @@ class ProducerLoad {
     std::optional<std::uint64_t> life;  // The incarnation of the topic at the time of the send.
   };
 
-  Target draw_target() {
+  Target sample_target() {
     const auto& any = targets_.pick(std::span<const TopicPartition>(partitions_));
     if (spec_.keys == 0) return {.partition = any, .key = {}};
     const auto number = static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
@@ -139,7 +139,7 @@ class ProducerLoad {
 
   Sent send_batch() {
     const std::int64_t count = batches_.between(spec_.batch.low, spec_.batch.high);
-    const auto [target, key, key_number] = draw_target();
+    const auto [target, key, key_number] = sample_target();
     const checkers::PartitionIndex id = state_.history_partition(target);
     // The topic may be recreated during the send.
     const std::optional<std::uint64_t> life = state_.remade.life(target.topic);
@@ -150,8 +150,8 @@ class ProducerLoad {
 
     // A send with an unknown outcome is ordered only against later sends of the same producer, so
     // all records of a key use one producer.
-    const std::uint64_t draw = codecs_.below(producers_.size());
-    client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : draw];
+    const std::uint64_t sample = codecs_.below(producers_.size());
+    client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : sample];
 
     std::vector<checkers::RecordAttributes> attributes;
     if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
@@ -206,7 +206,7 @@ class ProducerLoad {
       none_possible = none_possible && !result && result.error().definite;
       if (result) continue;
       error = to_string(result.error());
-      state_.judge_error(node_, result.error());
+      state_.check_error(node_, result.error());
     }
 
     Outcome outcome = Outcome::ok;

@@ -40,7 +40,7 @@ class FinalReader {
         admin_(env, state.cluster_config("final-reader", own_request_timeout), "final"),
         consumer_(env, consumer_config(state), "final"),
         producer_(env, producer_config(state), "final"),
-        survey_(env, state) {
+        final_checks_(env, state) {
     state.idempotent_processes.push_back(process_);
     state.name_sender(number, client);
   }
@@ -88,7 +88,7 @@ class FinalReader {
   }
 
   bool failed(const client::ClientError& error) {
-    state_.judge_error("final-reader", error);
+    state_.check_error("final-reader", error);
     reads_.last_error = to_string(error);
     return false;
   }
@@ -155,7 +155,7 @@ class FinalReader {
     const client::ClientResult<std::int64_t> end = end_of(partition);
     if (!end) return give_up(end.error());
     consumer_.assign({partition});
-    consumer_.seek(partition, client::Place::earliest());
+    consumer_.seek(partition, client::Position::earliest());
     PolledRecords given;
     std::vector<client::ConsumerRecord> records;
     bool stepped_over = false;
@@ -174,7 +174,7 @@ class FinalReader {
         const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.spec.spare_last_copy;
         if (error.position < 0 || !is_lost) return give_up(error.error);
         reads_.last_error = to_string(error.error);
-        consumer_.seek(partition, client::Place::offset(error.position + 1));
+        consumer_.seek(partition, client::Position::offset(error.position + 1));
         stepped_over = true;
       }
       if (env_.clock.now() >= progress_by) {
@@ -186,7 +186,7 @@ class FinalReader {
     // Skip these checks while other clients are active, because deletions and new records then
     // change the brokers' responses.
     if (stepped_over || !state_.stopping) return true;
-    const client::ClientResult<> asked = survey_.ask(partition, records);
+    const client::ClientResult<> asked = final_checks_.ask(partition, records);
     return asked ? true : failed(asked.error());
   }
 
@@ -216,7 +216,7 @@ class FinalReader {
   client::Admin admin_;
   client::Consumer consumer_;
   client::Producer producer_;
-  Survey survey_;
+  FinalChecks final_checks_;
   std::uint32_t sent_ = 0;
   std::map<TopicPartition, std::int64_t> written_;  // The offset of the record that this client wrote to each partition.
 };
@@ -242,11 +242,11 @@ struct Wish {
 template <class Ask>
 bool insist(Env& env, RunState& state, const Wish& wish, Ask ask) {
   while (true) {
-    const client::ClientResult<> answer = ask(after(env.clock.now(), attempt_timeout));
-    if (answer || answer.error().code == wish.fulfilled_already) return true;
-    state.judge_error(wish.node, answer.error());
-    if (!answer.error().retriable() && answer.error().code != wish.may_still_come) {
-      state.surprise_at(wish.node, answer.error(), "cannot " + wish.what + ": ");
+    const client::ClientResult<> response = ask(after(env.clock.now(), attempt_timeout));
+    if (response || response.error().code == wish.fulfilled_already) return true;
+    state.check_error(wish.node, response.error());
+    if (!response.error().retriable() && response.error().code != wish.may_still_come) {
+      state.unexpected_error_at(wish.node, response.error(), "cannot " + wish.what + ": ");
       return false;
     }
     if (!sleep_until(after(env.clock.now(), between_attempts))) return false;

@@ -51,7 +51,7 @@ bool scan(const std::set<Binding>& bindings, const Requester& requester, Operati
 }
 
 /// Short names of few letters, so that many are prefixes of each other.
-struct Draws {
+struct Sampler {
   template <class T>
   T one_of(std::initializer_list<T> values) {
     return values.begin()[random.next() % values.size()];
@@ -174,24 +174,24 @@ TEST_CASE("acl: the index decides as a plain scan does, while ACLs come and go")
   std::array<int, 2> verdicts{};
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     INFO("seed " << seed);
-    Draws draws{RandomStream(seed)};
+    Sampler samples{RandomStream(seed)};
     const bool allows_uncovered = seed % 2 == 0;
     const Authorizer authorizer("", allows_uncovered);
     Table table;
     std::set<Binding> bindings;
     for (int step = 0; step < 60; ++step) {
-      if (!bindings.empty() && draws.one_of({true, false, false})) {
-        const Binding old = *std::next(bindings.begin(), static_cast<std::ptrdiff_t>(draws.random.next() % bindings.size()));
+      if (!bindings.empty() && samples.one_of({true, false, false})) {
+        const Binding old = *std::next(bindings.begin(), static_cast<std::ptrdiff_t>(samples.random.next() % bindings.size()));
         REQUIRE(table.remove(old));
         REQUIRE_FALSE(table.remove(old));
         bindings.erase(old);
       } else {
-        const Binding fresh = draws.binding();
+        const Binding fresh = samples.binding();
         REQUIRE(table.add(fresh) == bindings.insert(fresh).second);
       }
       for (int question = 0; question < 10; ++question) {
-        const Requester requester{draws.one_of({"User:a", "User:c"}), draws.one_of({"10.0.0.1", "10.0.0.2"})};
-        const auto [operation, type, name] = std::tuple{draws.operation(), draws.type(), draws.name()};
+        const Requester requester{samples.one_of({"User:a", "User:c"}), samples.one_of({"10.0.0.1", "10.0.0.2"})};
+        const auto [operation, type, name] = std::tuple{samples.operation(), samples.type(), samples.name()};
         const bool allowed = authorizer.allows(table, requester, operation, type, name);
         REQUIRE(allowed == scan(bindings, requester, operation, type, name, allows_uncovered));
         ++verdicts[allowed];

@@ -30,7 +30,7 @@ const Uuid directory = Uuid::of(7, 9);
 
 TEST_CASE("admin: an election says of each partition what became of it") {
   Simulated simulated;
-  simulated.cluster.answer<ElectLeadersRequest>([](std::int32_t, const ElectLeadersRequest& request) {
+  simulated.cluster.respond<ElectLeadersRequest>([](std::int32_t, const ElectLeadersRequest& request) {
     ElectLeadersResponse response;
     for (const auto& topic : request.topic_partitions.value()) {
       auto& said = response.replica_election_results.emplace_back();
@@ -55,7 +55,7 @@ TEST_CASE("admin: an election says of each partition what became of it") {
 TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone is a response") {
   Simulated simulated;
   std::vector<Uuid> asked;
-  simulated.cluster.answer<DeleteTopicsRequest>([&](std::int32_t, const DeleteTopicsRequest& request) {
+  simulated.cluster.respond<DeleteTopicsRequest>([&](std::int32_t, const DeleteTopicsRequest& request) {
     DeleteTopicsResponse response;
     for (const auto& topic : request.topics) {
       asked.push_back(topic.topic_id);
@@ -75,7 +75,7 @@ TEST_CASE("admin: a topic that is deleted by its id is that one, and being gone 
 TEST_CASE("admin: a change of settings that a broker had no time for may still come, one that is wrong may not") {
   Simulated simulated;
   ErrorCode code = ErrorCode::request_timed_out;
-  simulated.cluster.answer<IncrementalAlterConfigsRequest>([&](std::int32_t, const IncrementalAlterConfigsRequest& request) {
+  simulated.cluster.respond<IncrementalAlterConfigsRequest>([&](std::int32_t, const IncrementalAlterConfigsRequest& request) {
     IncrementalAlterConfigsResponse response;
     response.responses.push_back({code, std::nullopt, request.resources[0].resource_type, request.resources[0].resource_name});
     return response;
@@ -95,7 +95,7 @@ TEST_CASE("admin: a change of settings that a broker had no time for may still c
 TEST_CASE("admin: an election of all partitions names none") {
   Simulated simulated;
   bool all = false;
-  simulated.cluster.answer<ElectLeadersRequest>([&](std::int32_t, const ElectLeadersRequest& request) {
+  simulated.cluster.respond<ElectLeadersRequest>([&](std::int32_t, const ElectLeadersRequest& request) {
     all = !request.topic_partitions.has_value();
     return ElectLeadersResponse{};
   });
@@ -108,7 +108,7 @@ TEST_CASE("admin: an election of all partitions names none") {
 TEST_CASE("admin: a change that one broker refuses as no controller is asked of another") {
   Simulated simulated(3);
   std::vector<std::int32_t> asked;
-  simulated.cluster.answer<UnregisterBrokerRequest>([&](std::int32_t broker, const UnregisterBrokerRequest& request) {
+  simulated.cluster.respond<UnregisterBrokerRequest>([&](std::int32_t broker, const UnregisterBrokerRequest& request) {
     asked.push_back(broker);
     UnregisterBrokerResponse response;
     if (broker == 1) response.error_code = ErrorCode::not_controller;  // that the metadata call the controller
@@ -128,7 +128,7 @@ TEST_CASE("admin: a change that one broker refuses as no controller is asked of 
 TEST_CASE("admin: with the controller dead, any other broker passes a change on") {
   Simulated simulated(2);
   std::vector<std::int32_t> asked;
-  simulated.cluster.answer<UnregisterBrokerRequest>([&](std::int32_t broker, const UnregisterBrokerRequest&) {
+  simulated.cluster.respond<UnregisterBrokerRequest>([&](std::int32_t broker, const UnregisterBrokerRequest&) {
     asked.push_back(broker);
     return UnregisterBrokerResponse{};
   });
@@ -145,7 +145,7 @@ TEST_CASE("admin: with the controller dead, any other broker passes a change on"
 
 TEST_CASE("admin: an error response carries the broker's own words and is not tried again") {
   Simulated simulated;
-  simulated.cluster.answer<RemoveRaftVoterRequest>([](std::int32_t, const RemoveRaftVoterRequest&) {
+  simulated.cluster.respond<RemoveRaftVoterRequest>([](std::int32_t, const RemoveRaftVoterRequest&) {
     RemoveRaftVoterResponse response;
     response.error_code = ErrorCode::voter_not_found;
     response.error_message = "node 4 is no voter";
@@ -161,7 +161,7 @@ TEST_CASE("admin: an error response carries the broker's own words and is not tr
 
 TEST_CASE("admin: reassignments are begun, cancelled and listed") {
   Simulated simulated;
-  simulated.cluster.answer<AlterPartitionReassignmentsRequest>(
+  simulated.cluster.respond<AlterPartitionReassignmentsRequest>(
       [](std::int32_t, const AlterPartitionReassignmentsRequest& request) {
         AlterPartitionReassignmentsResponse response;
         for (const auto& topic : request.topics) {
@@ -175,7 +175,7 @@ TEST_CASE("admin: reassignments are begun, cancelled and listed") {
         }
         return response;
       });
-  simulated.cluster.answer<ListPartitionReassignmentsRequest>([](std::int32_t, const ListPartitionReassignmentsRequest&) {
+  simulated.cluster.respond<ListPartitionReassignmentsRequest>([](std::int32_t, const ListPartitionReassignmentsRequest&) {
     ListPartitionReassignmentsResponse response;
     response.topics.push_back({"a", {{3, {1, 2, 4}, {4}, {1}}}});
     return response;
@@ -195,7 +195,7 @@ TEST_CASE("admin: reassignments are begun, cancelled and listed") {
 
 TEST_CASE("admin: the quorum is described with its voters, observers and where to reach them") {
   Simulated simulated;
-  simulated.cluster.answer<DescribeQuorumRequest>([](std::int32_t, const DescribeQuorumRequest& request) {
+  simulated.cluster.respond<DescribeQuorumRequest>([](std::int32_t, const DescribeQuorumRequest& request) {
     DescribeQuorumResponse response;
     auto& topic = response.topics.emplace_back();
     topic.topic_name = request.topics.at(0).topic_name;
@@ -226,7 +226,7 @@ TEST_CASE("admin: the quorum is described with its voters, observers and where t
 TEST_CASE("admin: a voter is added with its directory and its listener") {
   Simulated simulated;
   AddRaftVoterRequest seen;
-  simulated.cluster.answer<AddRaftVoterRequest>([&](std::int32_t, const AddRaftVoterRequest& request) {
+  simulated.cluster.respond<AddRaftVoterRequest>([&](std::int32_t, const AddRaftVoterRequest& request) {
     seen = request;
     return AddRaftVoterResponse{};
   });
@@ -242,7 +242,7 @@ TEST_CASE("admin: a feature that is refused fails the call, in the words of old 
   for (const Version version : {Version{1}, Version{2}}) {
     Simulated simulated;
     simulated.cluster.version_max[ApiKey::update_features] = version;
-    simulated.cluster.answer<UpdateFeaturesRequest>([&](std::int32_t, const UpdateFeaturesRequest& request) {
+    simulated.cluster.respond<UpdateFeaturesRequest>([&](std::int32_t, const UpdateFeaturesRequest& request) {
       UpdateFeaturesResponse response;
       if (version == 2) response.error_code = ErrorCode::feature_update_failed;
       for (const auto& update : request.feature_updates)
@@ -259,7 +259,7 @@ TEST_CASE("admin: a feature that is refused fails the call, in the words of old 
 
 TEST_CASE("admin: a description of topics goes on to the last page") {
   Simulated simulated;
-  simulated.cluster.answer<DescribeTopicPartitionsRequest>([](std::int32_t, const DescribeTopicPartitionsRequest& request) {
+  simulated.cluster.respond<DescribeTopicPartitionsRequest>([](std::int32_t, const DescribeTopicPartitionsRequest& request) {
     DescribeTopicPartitionsResponse response;
     const std::int32_t first = request.cursor.has_value() ? request.cursor->partition_index : 0;
     auto& topic = response.topics.emplace_back();
@@ -282,7 +282,7 @@ TEST_CASE("admin: a description of topics goes on to the last page") {
 
 TEST_CASE("admin: a page that points at itself ends the description instead of going round for ever") {
   Simulated simulated;
-  simulated.cluster.answer<DescribeTopicPartitionsRequest>([](std::int32_t, const DescribeTopicPartitionsRequest&) {
+  simulated.cluster.respond<DescribeTopicPartitionsRequest>([](std::int32_t, const DescribeTopicPartitionsRequest&) {
     DescribeTopicPartitionsResponse response;
     response.next_cursor = DescribeTopicPartitionsCursor{"t", 0};
     return response;
@@ -298,7 +298,7 @@ TEST_CASE("admin: fenced brokers are asked for, of brokers that can tell and of 
   for (const Version version : {Version{0}, Version{2}}) {
     Simulated simulated;
     simulated.cluster.version_max[ApiKey::describe_cluster] = version;
-    simulated.cluster.answer<DescribeClusterRequest>([](std::int32_t, const DescribeClusterRequest& request) {
+    simulated.cluster.respond<DescribeClusterRequest>([](std::int32_t, const DescribeClusterRequest& request) {
       DescribeClusterResponse response;
       response.cluster_id = "cluster";
       response.brokers.push_back({1, "broker", 9091, "rack-1", false});

@@ -60,34 +60,34 @@ TEST_CASE("connection: many callers share it, each gets the response to its own 
   simulated.run([&](Env& env) {
     Opened opened(env, simulated);
     TaskGroup callers(env.tasks);
-    int answered = 0;
+    int responded = 0;
     for (int i = 0; i < 20; ++i) {
       callers.spawn("caller", [&, i] {
         MetadataRequest request;
         request.topics = {{{{}, "t" + std::to_string(i)}}};
-        const auto answer = need(opened.connection->call(request, {}));
-        REQUIRE(answer.topics.size() == 1);
-        CHECK(answer.topics[0].name == "t" + std::to_string(i));
-        ++answered;
+        const auto response = need(opened.connection->call(request, {}));
+        REQUIRE(response.topics.size() == 1);
+        CHECK(response.topics[0].name == "t" + std::to_string(i));
+        ++responded;
       });
     }
     callers.join();
-    CHECK(answered == 20);
+    CHECK(responded == 20);
   });
 }
 
 TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown") {
   for (const Kind kind :
-       {Kind::close, Kind::serve_and_close, Kind::wrong_correlation, Kind::garbage, Kind::endless_length, Kind::cut_answer}) {
+       {Kind::close, Kind::serve_and_close, Kind::wrong_correlation, Kind::garbage, Kind::endless_length, Kind::cut_response}) {
     INFO("reaction " << static_cast<int>(kind));
     Simulated simulated;
     simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = kind}});
     simulated.run([&](Env& env) {
       Opened opened(env, simulated);
-      const auto answer = opened.connection->call(MetadataRequest{}, {});
-      REQUIRE_FALSE(answer.has_value());
-      CHECK(answer.error().is_transport());
-      CHECK_FALSE(answer.error().definite);
+      const auto response = opened.connection->call(MetadataRequest{}, {});
+      REQUIRE_FALSE(response.has_value());
+      CHECK(response.error().is_transport());
+      CHECK_FALSE(response.error().definite);
       CHECK_FALSE(opened.connection->usable());
       // Nothing more is sent on it, and that is known for sure.
       CHECK(opened.connection->call(MetadataRequest{}, {}).error().definite);
@@ -97,7 +97,7 @@ TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown
 
 TEST_CASE("connection: a missing response breaks it after request.timeout.ms, for every call after it") {
   Simulated simulated;
-  simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_answer}});
+  simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     Opened opened(env, simulated);
     const Time start = env.clock.now();
@@ -105,9 +105,9 @@ TEST_CASE("connection: a missing response breaks it after request.timeout.ms, fo
     int failed = 0;
     for (int i = 0; i < 3; ++i) {
       callers.spawn("caller", [&] {
-        const auto answer = opened.connection->call(MetadataRequest{}, {});
-        REQUIRE_FALSE(answer.has_value());
-        CHECK_FALSE(answer.error().definite);
+        const auto response = opened.connection->call(MetadataRequest{}, {});
+        REQUIRE_FALSE(response.has_value());
+        CHECK_FALSE(response.error().definite);
         ++failed;
       });
     }
@@ -153,21 +153,21 @@ TEST_CASE("connection: a half-open connection is found by the next call after th
 TEST_CASE("connection: cancelling a caller leaves the others alone; destroying it fails them") {
   Simulated simulated;
   simulated.cluster.script =
-      FakeCluster::on(ApiKey::metadata, {{.delay = 500ms}, {.delay = 500ms}, {.kind = Kind::never_answer}});
+      FakeCluster::on(ApiKey::metadata, {{.delay = 500ms}, {.delay = 500ms}, {.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     Opened opened(env, simulated);
     TaskGroup cancelled(env.tasks);
     TaskGroup others(env.tasks);
-    bool answered = false;
+    bool responded = false;
     cancelled.spawn("cancelled", [&] { CHECK(opened.connection->call(MetadataRequest{}, {}).error().is_cancelled()); });
     others.spawn("other", [&] {
       need(opened.connection->call(MetadataRequest{}, {}));
-      answered = true;
+      responded = true;
     });
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());
     cancelled.cancel();
     others.join();
-    CHECK(answered);
+    CHECK(responded);
     others.spawn("late", [&] { CHECK(opened.connection->call(MetadataRequest{}, {}).error().transport == Errc::closed); });
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());
     opened.connection.reset();

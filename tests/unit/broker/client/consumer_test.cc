@@ -77,13 +77,13 @@ TEST_CASE("consumer: begins where it was told to: offset, time, earliest, latest
   simulated.run([&](Env& env) {
     Consumer consumer(env, simulated.consumer_config());
     consumer.assign({orders});
-    consumer.seek(orders, Place::offset(1));
+    consumer.seek(orders, Position::offset(1));
     CHECK(read(env, consumer, 3) == "bcd");
-    consumer.seek(orders, Place::time(1500));
+    consumer.seek(orders, Position::time(1500));
     CHECK(read(env, consumer, 2) == "cd");
-    consumer.seek(orders, Place::earliest());
+    consumer.seek(orders, Position::earliest());
     CHECK(read(env, consumer, 4) == "abcd");
-    for (const Place end : {Place::latest(), Place::time(5000)}) {
+    for (const Position end : {Position::latest(), Position::time(5000)}) {
       consumer.seek(orders, end);
       need(consumer.resolve_positions(no_deadline));
       CHECK(consumer.position(orders) == 4);
@@ -140,11 +140,11 @@ TEST_CASE("consumer: nothing is lost or repeated when fetches are dropped, delay
     RandomStream dice = RandomSource(seed).stream("dice");
     simulated.cluster.script = [&](std::int32_t, const protocol::RequestHeader& request, int) {
       if (request.api_key == ApiKey::api_versions) return Reaction{};
-      const std::uint64_t drawn = dice.below(10);
-      if (drawn == 0) return Reaction{.kind = Kind::close};
-      if (drawn == 1) return Reaction{.kind = Kind::cut_answer};
-      if (drawn == 2) return Reaction{.kind = Kind::garbage};
-      if (drawn == 3) return Reaction{.kind = Kind::refuse, .code = ErrorCode::kafka_storage_error};
+      const std::uint64_t sampled = dice.below(10);
+      if (sampled == 0) return Reaction{.kind = Kind::close};
+      if (sampled == 1) return Reaction{.kind = Kind::cut_response};
+      if (sampled == 2) return Reaction{.kind = Kind::garbage};
+      if (sampled == 3) return Reaction{.kind = Kind::refuse, .code = ErrorCode::kafka_storage_error};
       return Reaction{};
     };
     simulated.run([&](Env& env) {
@@ -202,14 +202,14 @@ TEST_CASE("consumer: a position that is no longer in the log is reset, or told, 
     {
       Consumer consumer(env, config, "earliest");
       consumer.assign({orders});
-      consumer.seek(orders, Place::offset(3));
+      consumer.seek(orders, Position::offset(3));
       CHECK(read(env, consumer, 2) == "ab");
     }
     {
       config.offset_reset = OffsetReset::latest;
       Consumer consumer(env, config, "latest");
       consumer.assign({orders});
-      consumer.seek(orders, Place::offset(3));
+      consumer.seek(orders, Position::offset(3));
       CHECK(need(consumer.poll(1s)).records.empty());
       CHECK(consumer.position(orders) == 12);
     }
@@ -219,7 +219,7 @@ TEST_CASE("consumer: a position that is no longer in the log is reset, or told, 
     const Polled unplaced = need(consumer.poll(1s));
     REQUIRE(unplaced.errors.size() == 1);
     CHECK(unplaced.errors[0].position == -1);
-    consumer.seek(orders, Place::offset(3));
+    consumer.seek(orders, Position::offset(3));
     const Polled polled = need(consumer.poll(1s));
     REQUIRE(polled.errors.size() == 1);
     CHECK(polled.errors[0].error.code == ErrorCode::offset_out_of_range);
@@ -264,7 +264,7 @@ TEST_CASE("consumer: what is tried again is named, so that a user need not wonde
   simulated.run([&](Env& env) {
     Consumer consumer(env, simulated.consumer_config());
     consumer.assign({orders});
-    consumer.seek(orders, Place::offset(0));
+    consumer.seek(orders, Position::offset(0));
     CHECK_FALSE(need(consumer.poll(1s)).retrying.has_value());
     simulated.cluster.script = [](std::int32_t, const protocol::RequestHeader& request, int) {
       return request.api_key == ApiKey::fetch ? Reaction{.kind = Kind::close} : Reaction{};
@@ -291,7 +291,7 @@ TEST_CASE("consumer: a log that has lost what was read from it is noticed, and r
     config.offset_reset = OffsetReset::none;
     Consumer tells(env, config, "tells");
     tells.assign({orders});
-    tells.seek(orders, Place::offset(0));
+    tells.seek(orders, Position::offset(0));
     CHECK(read(env, tells, 4) == "abcd");
 
     FakePartition& partition = simulated.cluster.at(orders);

@@ -42,18 +42,18 @@ class Session {
     const Reaction reaction = cluster_.script(id_, *header, nth);
     if (reaction.delay > 0ns && !sleep_until(after(env_.clock.now(), reaction.delay))) return false;
     switch (header->api_key) {
-      case ApiKey::api_versions: return answer_versions(*header, reaction);
-      case ApiKey::metadata: return answer<MetadataRequest, MetadataResponse>(*header, body, reaction);
-      case ApiKey::produce: return answer<ProduceRequest, ProduceResponse>(*header, body, reaction);
-      case ApiKey::fetch: return answer<FetchRequest, FetchResponse>(*header, body, reaction);
-      case ApiKey::list_offsets: return answer<ListOffsetsRequest, ListOffsetsResponse>(*header, body, reaction);
-      case ApiKey::init_producer_id: return answer<InitProducerIdRequest, InitProducerIdResponse>(*header, body, reaction);
-      case ApiKey::create_topics: return answer<CreateTopicsRequest, CreateTopicsResponse>(*header, body, reaction);
-      default: return answer_by_handler(*header, body, reaction);
+      case ApiKey::api_versions: return respond_with_versions(*header, reaction);
+      case ApiKey::metadata: return respond<MetadataRequest, MetadataResponse>(*header, body, reaction);
+      case ApiKey::produce: return respond<ProduceRequest, ProduceResponse>(*header, body, reaction);
+      case ApiKey::fetch: return respond<FetchRequest, FetchResponse>(*header, body, reaction);
+      case ApiKey::list_offsets: return respond<ListOffsetsRequest, ListOffsetsResponse>(*header, body, reaction);
+      case ApiKey::init_producer_id: return respond<InitProducerIdRequest, InitProducerIdResponse>(*header, body, reaction);
+      case ApiKey::create_topics: return respond<CreateTopicsRequest, CreateTopicsResponse>(*header, body, reaction);
+      default: return respond_by_handler(*header, body, reaction);
     }
   }
 
-  bool answer_by_handler(const RequestHeader& header, const Slice& body, const Reaction& reaction) {
+  bool respond_by_handler(const RequestHeader& header, const Slice& body, const Reaction& reaction) {
     const auto found = cluster_.handlers.find(header.api_key);
     if (found == cluster_.handlers.end() || reaction.kind == Reaction::Kind::close) return false;
     const Slice frame = found->second(id_, header, body);
@@ -61,7 +61,7 @@ class Session {
     return write_all(*stream_, frame.bytes(), no_deadline).has_value();
   }
 
-  bool answer_versions(const RequestHeader& header, const Reaction& reaction) {
+  bool respond_with_versions(const RequestHeader& header, const Reaction& reaction) {
     ApiVersionsResponse response;
     const auto limit = cluster_.version_max.find(ApiKey::api_versions);
     const bool too_new = limit != cluster_.version_max.end() && header.api_version > limit->second;
@@ -75,7 +75,7 @@ class Session {
   }
 
   template <class Request, class Response>
-  bool answer(const RequestHeader& header, const Slice& body, const Reaction& reaction) {
+  bool respond(const RequestHeader& header, const Slice& body, const Reaction& reaction) {
     using Kind = Reaction::Kind;
     if (reaction.kind == Kind::close) return false;
     const Result<Request> request = decode<Request>(body, header.api_version);
@@ -96,10 +96,10 @@ class Session {
     const std::int32_t correlation_id = header.correlation_id + (reaction.kind == Kind::wrong_correlation ? 1 : 0);
     const Slice frame = concatenate(response_frame(correlation_id, version, response));
     switch (reaction.kind) {
-      case Kind::never_answer: hangs_ = true; return true;
+      case Kind::never_respond: hangs_ = true; return true;
       case Kind::garbage: return write({0, 0, 0, 3, 1, 2, 3});
       case Kind::endless_length: return write({0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 1});
-      case Kind::cut_answer:
+      case Kind::cut_response:
         static_cast<void>(write_all(*stream_, frame.bytes().first(frame.size() / 2), no_deadline));
         static_cast<void>(stream_->shutdown_write());
         return false;
@@ -162,7 +162,7 @@ class Session {
   }
 
   /// What a broker says to the batch's number (KIP-98): `none` if it follows the last one of its producer.
-  static ErrorCode judge_number(const FakePartition& partition, const BatchView& batch) {
+  static ErrorCode check_number(const FakePartition& partition, const BatchView& batch) {
     if (!batch.has_producer_id()) return ErrorCode::none;
     for (const Slice& bytes : partition.batches | std::views::reverse) {
       const BatchView last = *BatchView::parse(bytes);
@@ -191,7 +191,7 @@ class Session {
             one.base_offset = *original;
             continue;
           }
-          if (const ErrorCode rejection = judge_number(partition, *BatchView::parse(batch)); rejection != ErrorCode::none) {
+          if (const ErrorCode rejection = check_number(partition, *BatchView::parse(batch)); rejection != ErrorCode::none) {
             one.error_code = rejection;
             continue;
           }

@@ -25,11 +25,11 @@ struct Reaction {
     serve,
     close,              // without looking at it
     serve_and_close,  // The broker carries out the request but sends no response.
-    never_answer,       // carried out; from then on the connection hangs
+    never_respond,       // carried out; from then on the connection hangs
     wrong_correlation,  // the response names another request
     garbage,            // a frame that is no response
     endless_length,     // a frame that claims two gigabytes
-    cut_answer,         // half of the response, then the end
+    cut_response,         // half of the response, then the end
     refuse,             // `code`, nothing is done
     serve_and_refuse,   // `code`, although it is done
   };
@@ -72,7 +72,7 @@ struct FakeCluster {
 
   /// Lets `serve(broker, request)` handle a request that these brokers do not serve by themselves.
   template <class Request, class Serve>
-  void answer(Serve serve) {
+  void respond(Serve serve) {
     handlers[Request::api_key] = [serve](std::int32_t broker, const protocol::RequestHeader& header, const Slice& body) {
       const Result<Request> request = protocol::decode<Request>(body, header.api_version);
       return concatenate(protocol::response_frame(header.correlation_id, header.api_version, serve(broker, request.value())));

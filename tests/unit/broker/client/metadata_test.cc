@@ -15,8 +15,8 @@ using protocol::MetadataResponse;
 namespace {
 
 MetadataResponse orders_led_by(std::uint64_t id, std::int32_t leader, std::int32_t epoch) {
-  MetadataResponse answer;
-  answer.brokers = {{1, "one", 9092, std::nullopt}, {2, "two", 9092, std::nullopt}};
+  MetadataResponse response;
+  response.brokers = {{1, "one", 9092, std::nullopt}, {2, "two", 9092, std::nullopt}};
   MetadataResponse::Topic topic;
   topic.name = "orders";
   topic.topic_id = Uuid::of(0, id);
@@ -24,8 +24,8 @@ MetadataResponse orders_led_by(std::uint64_t id, std::int32_t leader, std::int32
   partition.leader_id = leader;
   partition.leader_epoch = epoch;
   topic.partitions.push_back(partition);
-  answer.topics.push_back(topic);
-  return answer;
+  response.topics.push_back(topic);
+  return response;
 }
 
 std::int32_t leader_of_orders(const Metadata& metadata) { return metadata.partition({"orders", 0})->leader; }
@@ -49,10 +49,10 @@ TEST_CASE("metadata: a topic that was made anew begins again at its own epochs")
 }
 
 TEST_CASE("metadata: a broker whose port cannot be is not a broker") {
-  MetadataResponse answer = orders_led_by(7, 1, 0);
-  answer.brokers[0].port = 70000;
+  MetadataResponse response = orders_led_by(7, 1, 0);
+  response.brokers[0].port = 70000;
   Metadata metadata;
-  metadata.merge(answer, Time{});
+  metadata.merge(response, Time{});
   CHECK(metadata.brokers.size() == 1);
   CHECK(metadata.brokers.contains(2));
 }

@@ -214,7 +214,7 @@ TEST_CASE("producer: with several batches on their way each record is there once
         case 2: return Reaction{.kind = Kind::serve, .delay = 50ms};
         case 3: return Reaction{.kind = Kind::serve_and_close};
         case 4: return Reaction{.kind = Kind::serve_and_refuse, .code = ErrorCode::request_timed_out};
-        case 5: return Reaction{.kind = Kind::cut_answer};
+        case 5: return Reaction{.kind = Kind::cut_response};
         case 6:
           for (const std::int32_t moved : {0, 1}) {
             FakePartition& partition = simulated.cluster.at({"orders", moved});

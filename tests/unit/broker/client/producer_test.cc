@@ -88,7 +88,7 @@ TEST_CASE("producer: partitions with much to send take turns with the others in 
 
 TEST_CASE("producer: a response that vanished is retried, the record is there twice, and the acknowledgement says it may be") {
   for (const Reaction& reaction :
-       {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_answer}, Reaction{.kind = Kind::never_answer},
+       {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_response}, Reaction{.kind = Kind::never_respond},
         Reaction{.kind = Kind::wrong_correlation},
         Reaction{.kind = Kind::serve_and_refuse, .code = ErrorCode::not_enough_replicas_after_append}}) {
     INFO("reaction " << static_cast<int>(reaction.kind));
@@ -163,10 +163,10 @@ TEST_CASE("producer: records of a partition land in the order of sending, whatev
     RandomStream dice = RandomSource(seed).stream("dice");
     simulated.cluster.script = [&](std::int32_t, const protocol::RequestHeader& request, int nth) {
       if (request.api_key != ApiKey::produce || nth > 60) return Reaction{};
-      const std::uint64_t drawn = dice.below(6);
-      if (drawn == 0) return Reaction{.kind = Kind::close};
-      if (drawn == 1) return refuse(ErrorCode::not_enough_replicas);
-      if (drawn == 2) return Reaction{.delay = 50ms};
+      const std::uint64_t sampled = dice.below(6);
+      if (sampled == 0) return Reaction{.kind = Kind::close};
+      if (sampled == 1) return refuse(ErrorCode::not_enough_replicas);
+      if (sampled == 2) return Reaction{.delay = 50ms};
       return Reaction{};
     };
     simulated.run([&](Env& env) {
@@ -243,7 +243,7 @@ TEST_CASE("producer: with acks=0 the connection ends without a reset") {
 TEST_CASE("producer: a full buffer holds senders back until records are settled, or block_max has passed") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
-  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.delay = 1s}, {.kind = Kind::never_answer}});
+  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.delay = 1s}, {.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
     config.request_bytes_max = 1000;
@@ -277,7 +277,7 @@ TEST_CASE("producer: what cannot be sent is refused at once") {
 TEST_CASE("producer: closing gives up what is on its way, with an unknown outcome, and what is not, for certain") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
-  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.kind = Kind::never_answer}});
+  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
     config.batch_bytes = 1;

@@ -9,13 +9,13 @@ TEST_CASE("controller: a broker is fenced until it has replayed its own registra
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   const BrokerEpoch epoch = cluster.epochs[1];
   CHECK(cluster.image().broker(1)->fenced);
-  Outcome<HeartbeatResult> answer = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
-  REQUIRE(answer.has_value());
-  CHECK_FALSE(answer->caught_up);
-  CHECK(answer->fenced);
-  answer = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch + 1, false, false});
-  CHECK(answer->caught_up);
-  CHECK_FALSE(answer->fenced);
+  Outcome<HeartbeatResult> response = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
+  REQUIRE(response.has_value());
+  CHECK_FALSE(response->caught_up);
+  CHECK(response->fenced);
+  response = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch + 1, false, false});
+  CHECK(response->caught_up);
+  CHECK_FALSE(response->fenced);
 }
 
 TEST_CASE("controller: registering again with the same incarnation keeps the epoch, another one gets a greater one") {

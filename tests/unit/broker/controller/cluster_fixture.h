@@ -70,10 +70,10 @@ struct Cluster {
   }
 
   Outcome<HeartbeatResult> beat(BrokerId id, bool wants_shut_down = false) {
-    const Outcome<HeartbeatResult> answer =
+    const Outcome<HeartbeatResult> response =
         controller.heartbeat(now, {id, epochs[id], image().applied(), false, wants_shut_down});
     commit();
-    return answer;
+    return response;
   }
 
   /// Registers and unfences a broker.

@@ -203,10 +203,10 @@ class Model {
   void report_log_ends() {
     for (BrokerId id = 0; id < brokers; ++id) {
       if (!cluster_.image().active(id)) continue;
-      const Outcome<HeartbeatResult> answer =
+      const Outcome<HeartbeatResult> response =
           cluster_.controller.heartbeat(cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), false, false});
       take();
-      for (const TopicIdPartition& name : answer->log_ends_wanted) {
+      for (const TopicIdPartition& name : response->log_ends_wanted) {
         const Ghost& ghost = ghosts_[name == ghosts_[0].name ? 0 : 1];
         const auto log = ghost.logs.find(id);
         const auto end = log == ghost.logs.end() ? 0 : static_cast<std::int64_t>(log->second.size());

@@ -32,7 +32,7 @@ std::size_t racks_under(const ClusterLayout& layout, const Ids& replicas) {
 }
 
 /// Replicas on random brokers, of which the last few have none.
-ClusterLayout draw_layout(RandomStream& random, std::uint64_t racks) {
+ClusterLayout sample_layout(RandomStream& random, std::uint64_t racks) {
   ClusterLayout layout;
   const auto brokers = static_cast<BrokerId>(4 + random.below(7));
   for (BrokerId id = 0; id < brokers; ++id) {
@@ -114,7 +114,7 @@ TEST_CASE("plans: without racks, a balance evens out replicas and leaders, and c
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
-    ClusterLayout layout = draw_layout(random, 1);
+    ClusterLayout layout = sample_layout(random, 1);
     Tallies before = count_replicas(layout.partitions);
     const std::int64_t copies = apply_plan(layout, plan_balance(layout));
     Tallies now = count_replicas(layout.partitions);
@@ -134,7 +134,7 @@ TEST_CASE("plans: a balance puts each partition on as many racks as it can have,
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
-    ClusterLayout layout = draw_layout(random, 2 + seed % 3);
+    ClusterLayout layout = sample_layout(random, 2 + seed % 3);
     apply_plan(layout, plan_balance(layout));
     std::map<std::string, std::set<BrokerId>> racks;
     for (const auto& [id, rack] : layout.racks) racks[rack].insert(id);
@@ -149,7 +149,7 @@ TEST_CASE("plans: a drain copies only the replicas of that broker, and keeps the
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
-    const ClusterLayout before = draw_layout(random, 1 + seed % 3);
+    const ClusterLayout before = sample_layout(random, 1 + seed % 3);
     ClusterLayout layout = before;
     const Assignment plan = plan_drain(before, {0}, false).value();
     CHECK(apply_plan(layout, plan) == count_replicas(before.partitions)[0]);

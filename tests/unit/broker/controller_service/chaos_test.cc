@@ -102,16 +102,16 @@ TEST_CASE("control: what a cut-off controller has decided counts for nothing, an
   protocol::CreateTopicsRequest request;
   request.topics.push_back({"lost", 1, 1, {}, {}});
   request.timeout_ms = 20'000;
-  std::optional<protocol::CreateTopicsResponse> answer;
-  old.env->tasks.spawn_root("test", [&] { answer = old.service->handle(request); });
+  std::optional<protocol::CreateTopicsResponse> response;
+  old.env->tasks.spawn_root("test", [&] { response = old.service->handle(request); });
   REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr && cluster.active() != &old; }, 10s));
   Cluster::Process& broker = cluster.process(11);
   cluster.topic(broker, "kept", {11});
-  CHECK_FALSE(answer.has_value());
+  CHECK_FALSE(response.has_value());
   CHECK_FALSE(old.service->active());
   cluster.world().heal_all();
-  REQUIRE(cluster.run_until([&] { return answer.has_value(); }, 10s));
-  CHECK(answer->topics.front().error_code == ErrorCode::not_controller);
+  REQUIRE(cluster.run_until([&] { return response.has_value(); }, 10s));
+  CHECK(response->topics.front().error_code == ErrorCode::not_controller);
   REQUIRE(cluster.run_until([&] { return old.log->image().topic("kept") != nullptr; }, 10s));
   CHECK(old.log->image().topic("lost") == nullptr);
 }

@@ -27,13 +27,13 @@ class Session {
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
     if (!header) return false;
     const Slice body = frame.from(frame.size() - reader.remaining());
-    if (header->api_key == protocol::ApiKey::api_versions) return answer_versions(*header);
+    if (header->api_key == protocol::ApiKey::api_versions) return respond_with_versions(*header);
     bool known = false;
     bool usable = false;
     Requests::each([&]<class Request>() {
       if (header->api_key != Request::api_key) return;
       known = true;
-      usable = answer<Request>(*header, body);
+      usable = respond<Request>(*header, body);
     });
     if (!known) FAIL("no such request: " << protocol::to_string(header->api_key));
     return usable;
@@ -58,7 +58,7 @@ class Session {
            protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest, protocol::DescribeClusterRequest>;
 
   template <class Request>
-  bool answer(const protocol::RequestHeader& header, const Slice& body) {
+  bool respond(const protocol::RequestHeader& header, const Slice& body) {
     const Result<Request> request = protocol::decode<Request>(body, header.api_version);
     REQUIRE(request.has_value());
     const auto response = service_.handle(*request);
@@ -66,7 +66,7 @@ class Session {
         .has_value();
   }
 
-  bool answer_versions(const protocol::RequestHeader& header) {
+  bool respond_with_versions(const protocol::RequestHeader& header) {
     protocol::ApiVersionsResponse response;
     for (const protocol::ApiInfo& api : protocol::apis) response.api_keys.push_back({api.key, api.min_version, api.max_version});
     return write_all(stream_, protocol::response_frame(header.correlation_id, header.api_version, response), no_deadline)
@@ -246,10 +246,10 @@ bool Cluster::register_broker(Process& process, const Uuid& incarnation) {
   }
   request.damaged = process.damaged;
   request.log_dirs = {quorum::wire::uuid_of(process.key.directory)};
-  const auto answer = process.channel->call(request, after(process.env->clock.now(), 5s));
-  if (!answer || answer->error_code != ErrorCode::none) return false;
-  oracle_.registered(process.id(), answer->broker_epoch);
-  process.broker_epoch = answer->broker_epoch;
+  const auto response = process.channel->call(request, after(process.env->clock.now(), 5s));
+  if (!response || response->error_code != ErrorCode::none) return false;
+  oracle_.registered(process.id(), response->broker_epoch);
+  process.broker_epoch = response->broker_epoch;
   return true;
 }
 
@@ -269,11 +269,11 @@ void Cluster::be_broker(Process& process) {
     request.offline_log_dirs = process.offline;
     for (const auto& wanted : process.heartbeat.log_ends_wanted)
       request.log_ends.push_back({wanted.topic_id, wanted.partition, 0, process.id()});
-    const auto answer = process.channel->call(request, after(env.clock.now(), 1s));
-    if (!answer) continue;
+    const auto response = process.channel->call(request, after(env.clock.now(), 1s));
+    if (!response) continue;
     // Only another incarnation of this broker could make the epoch a stale one.
-    if (answer->error_code == ErrorCode::stale_broker_epoch) FAIL("broker " << process.id() << " lost its epoch");
-    process.heartbeat = *answer;
+    if (response->error_code == ErrorCode::stale_broker_epoch) FAIL("broker " << process.id() << " lost its epoch");
+    process.heartbeat = *response;
   }
 }
 
@@ -290,9 +290,9 @@ void Cluster::work(Process& process) {
     const std::int64_t second = std::chrono::floor<std::chrono::seconds>(env.clock.now().time_since_epoch()).count();
     request.topics.push_back({"t" + std::to_string(second), 2, 2, {}, {}});
     request.timeout_ms = 1000;
-    const auto answer = process.channel->call(request, after(env.clock.now(), 2s));
-    if (answer && answer->topics.front().error_code == ErrorCode::none) {
-      oracle_.created(request.topics.front().name, answer->topics.front().topic_id);
+    const auto response = process.channel->call(request, after(env.clock.now(), 2s));
+    if (response && response->topics.front().error_code == ErrorCode::none) {
+      oracle_.created(request.topics.front().name, response->topics.front().topic_id);
     }
   }
 }
@@ -330,10 +330,10 @@ void Cluster::on(Process& process, const std::function<void(Process&)>& body) {
 Uuid Cluster::topic(Process& asker, const std::string& name, const std::vector<BrokerId>& replicas) {
   protocol::CreateTopicsRequest request;
   request.topics.push_back({name, -1, -1, {{0, replicas}}, {}});
-  const protocol::CreateTopicsResponse answer = ask(asker, request);
-  REQUIRE(answer.topics.size() == 1);
-  REQUIRE(answer.topics.front().error_code == ErrorCode::none);
-  return answer.topics.front().topic_id;
+  const protocol::CreateTopicsResponse response = ask(asker, request);
+  REQUIRE(response.topics.size() == 1);
+  REQUIRE(response.topics.front().error_code == ErrorCode::none);
+  return response.topics.front().topic_id;
 }
 
 }  // namespace faultline::control::testing

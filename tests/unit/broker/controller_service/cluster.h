@@ -103,10 +103,10 @@ class Cluster {
   /// response.
   template <class Request>
   client::ResponseTo<Request> ask(Process& asker, const Request& request) {
-    Result<client::ResponseTo<Request>> answer = Error(Errc::internal);
-    on(asker, [&](Process& self) { answer = self.channel->call(request, after(self.env->clock.now(), 20s)); });
-    if (!answer) FAIL(to_string(answer.error()));
-    return *std::move(answer);
+    Result<client::ResponseTo<Request>> response = Error(Errc::internal);
+    on(asker, [&](Process& self) { response = self.channel->call(request, after(self.env->clock.now(), 20s)); });
+    if (!response) FAIL(to_string(response.error()));
+    return *std::move(response);
   }
   /// Creates a topic with one partition on exactly these brokers, and returns its id.
   Uuid topic(Process& asker, const std::string& name, const std::vector<BrokerId>& replicas);

@@ -113,9 +113,9 @@ TEST_CASE("control: a call that finds no controller fails at its deadline, and o
   cluster.world().run_for(1ms);
   cluster.on(cluster.process(11), [](Cluster::Process& self) {
     const Time deadline = after(self.env->clock.now(), 5s);
-    const auto answer = self.channel->call(protocol::CreateTopicsRequest{}, deadline);
-    REQUIRE_FALSE(answer.has_value());
-    CHECK(answer.error() == Errc::timed_out);
+    const auto response = self.channel->call(protocol::CreateTopicsRequest{}, deadline);
+    REQUIRE_FALSE(response.has_value());
+    CHECK(response.error() == Errc::timed_out);
     CHECK(self.env->clock.now() <= deadline);
     self.channel->close();
     CHECK(self.channel->call(protocol::CreateTopicsRequest{}, no_deadline).error() == Errc::closed);
@@ -152,12 +152,12 @@ TEST_CASE("control: the quorum is described by its leader: voters, observers and
   cluster.world().run_for(2s);
   protocol::DescribeQuorumRequest request;
   request.topics = {{"__cluster_metadata", {{0}, {0}, {1}}}, {"other", {{0}}}};
-  const auto answer = cluster.ask(cluster.process(11), request);
-  REQUIRE(answer.error_code == ErrorCode::none);
-  REQUIRE(answer.topics[0].partitions.size() == 2);  // each once
-  CHECK(answer.topics[0].partitions[1].error_code == ErrorCode::unknown_topic_or_partition);
-  CHECK(answer.topics[1].partitions[0].error_code == ErrorCode::unknown_topic_or_partition);
-  const auto& quorum = answer.topics[0].partitions[0];
+  const auto response = cluster.ask(cluster.process(11), request);
+  REQUIRE(response.error_code == ErrorCode::none);
+  REQUIRE(response.topics[0].partitions.size() == 2);  // each once
+  CHECK(response.topics[0].partitions[1].error_code == ErrorCode::unknown_topic_or_partition);
+  CHECK(response.topics[1].partitions[0].error_code == ErrorCode::unknown_topic_or_partition);
+  const auto& quorum = response.topics[0].partitions[0];
   const Cluster::Process& leader = *cluster.active();
   CHECK(quorum.leader_id == leader.id());
   CHECK(quorum.leader_epoch == leader.node->core().term().value());
@@ -170,9 +170,9 @@ TEST_CASE("control: the quorum is described by its leader: voters, observers and
   }
   REQUIRE(quorum.observers.size() == 1);
   CHECK(quorum.observers[0].replica_id == 11);
-  REQUIRE(answer.nodes.size() == 3);
-  CHECK(answer.nodes[0].listeners[0].host == "n1");
-  CHECK(answer.nodes[0].listeners[0].port == 9093);
+  REQUIRE(response.nodes.size() == 3);
+  CHECK(response.nodes[0].listeners[0].host == "n1");
+  CHECK(response.nodes[0].listeners[0].port == 9093);
 
   const auto describe = [&](std::int8_t type) {
     protocol::DescribeClusterResponse described;
@@ -240,9 +240,9 @@ TEST_CASE("control: a process without a controller is not made a voter: elected,
   add.voter_id = broker.id();
   add.voter_directory_id = quorum::wire::uuid_of(broker.key.directory);
   add.listeners = {{"CONTROLLER", "n11", 9093}};
-  const protocol::AddRaftVoterResponse answer = cluster.ask(broker, add);
-  CHECK(answer.error_code == ErrorCode::invalid_request);
-  CHECK(answer.error_message.value_or("").find("process.roles") != std::string::npos);
+  const protocol::AddRaftVoterResponse response = cluster.ask(broker, add);
+  CHECK(response.error_code == ErrorCode::invalid_request);
+  CHECK(response.error_message.value_or("").find("process.roles") != std::string::npos);
   CHECK(cluster.active()->node->core().voters().size() == 3);
 }
 

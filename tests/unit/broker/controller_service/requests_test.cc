@@ -32,22 +32,22 @@ TEST_CASE("control: a created topic is described as it is, and names that come t
   request.topics.push_back({"gap", -1, -1, {{0, {11}}, {2, {11}}}, {}});
   request.topics.push_back({"odd", 1, 1, {}, {{"no.such.key", "5"}}});
   request.topics.push_back({"null", 1, 1, {}, {{"retention.ms", std::nullopt}}});
-  const protocol::CreateTopicsResponse answer = cluster.ask(client, request);
-  CHECK(codes_of(answer.topics) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_request,
+  const protocol::CreateTopicsResponse response = cluster.ask(client, request);
+  CHECK(codes_of(response.topics) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_request,
                                                ErrorCode::invalid_replication_factor, ErrorCode::invalid_replica_assignment,
                                                ErrorCode::invalid_config, ErrorCode::invalid_config});
-  CHECK(answer.topics[0].num_partitions == 3);
-  CHECK(answer.topics[0].replication_factor == 2);
-  CHECK(answer.topics[1].num_partitions == 2);
-  CHECK(answer.topics[1].replication_factor == 1);
-  CHECK(answer.topics[5].error_message == "no such key");
+  CHECK(response.topics[0].num_partitions == 3);
+  CHECK(response.topics[0].replication_factor == 2);
+  CHECK(response.topics[1].num_partitions == 2);
+  CHECK(response.topics[1].replication_factor == 1);
+  CHECK(response.topics[5].error_message == "no such key");
   const metadata::ClusterImage& image = cluster.image();
   CHECK(image.topics().size() == 2);
-  CHECK(image.topic("a")->id == answer.topics[0].topic_id);
+  CHECK(image.topic("a")->id == response.topics[0].topic_id);
   CHECK(image.config(metadata::ConfigScope::topic, "a") == metadata::ConfigValues{{"retention.ms", "5"}});
   CHECK(cluster.partition("b", 0).replicas == Ids{11});
   CHECK(cluster.partition("b", 1).replicas == Ids{12});
-  CHECK(answer.metadata_applied == image.applied());
+  CHECK(response.metadata_applied == image.applied());
   CHECK(codes_of(cluster.ask(client, request).topics).front() == ErrorCode::topic_already_exists);
 }
 
@@ -107,12 +107,12 @@ TEST_CASE("control: topics are deleted by name and by id") {
   const Uuid b = cluster.image().topic("b")->id;
   protocol::DeleteTopicsRequest request;
   request.topics = {{"a", {}}, {std::nullopt, b}, {"none", {}}, {std::nullopt, Uuid::of(1, 1)}, {"c", {}}, {"c", {}}};
-  const protocol::DeleteTopicsResponse answer = cluster.ask(client, request);
-  CHECK(codes_of(answer.responses) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::unknown_topic_or_partition,
+  const protocol::DeleteTopicsResponse response = cluster.ask(client, request);
+  CHECK(codes_of(response.responses) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::unknown_topic_or_partition,
                                                   ErrorCode::unknown_topic_id, ErrorCode::invalid_request});
-  CHECK(answer.responses[1].name == "b");
+  CHECK(response.responses[1].name == "b");
   CHECK(cluster.image().topics().size() == 1);
-  CHECK(answer.metadata_applied == cluster.image().applied());
+  CHECK(response.metadata_applied == cluster.image().applied());
 }
 
 TEST_CASE("control: one call replaces a configuration, the other changes settings one by one") {
@@ -169,12 +169,12 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
   Cluster::Process& leader = cluster.process(11);
   cluster.topic(leader, "a", {11, 12});
   AlterPartitionRequest request = isr_change(cluster, leader, "a", {11});
-  protocol::AlterPartitionResponse answer = cluster.ask(leader, request);
-  CHECK(answer.error_code == ErrorCode::none);
-  CHECK(answer.topics.front().partitions.front().isr == Ids{11});
-  CHECK(answer.topics.front().partitions.front().partition_epoch == cluster.partition("a").partition_epoch);
-  CHECK(answer.topics.front().partitions.front().leader_id == 11);
-  CHECK(answer.topics.front().partitions.front().min_insync_replicas ==
+  protocol::AlterPartitionResponse response = cluster.ask(leader, request);
+  CHECK(response.error_code == ErrorCode::none);
+  CHECK(response.topics.front().partitions.front().isr == Ids{11});
+  CHECK(response.topics.front().partitions.front().partition_epoch == cluster.partition("a").partition_epoch);
+  CHECK(response.topics.front().partitions.front().leader_id == 11);
+  CHECK(response.topics.front().partitions.front().min_insync_replicas ==
         1);  // by which the leader goes until it has heard of another
   CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code == ErrorCode::invalid_update_version);
 
@@ -185,9 +185,9 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
   CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code == ErrorCode::none);
   CHECK(cluster.partition("a").isr == Ids{11, 12});
   request.broker_epoch += 1;
-  answer = cluster.ask(leader, request);
-  CHECK(answer.error_code == ErrorCode::stale_broker_epoch);
-  CHECK(answer.topics.empty());
+  response = cluster.ask(leader, request);
+  CHECK(response.error_code == ErrorCode::stale_broker_epoch);
+  CHECK(response.topics.empty());
 }
 
 TEST_CASE("control: a partition moves to other brokers, and the move is listed while it is under way") {
@@ -199,9 +199,9 @@ TEST_CASE("control: a partition moves to other brokers, and the move is listed w
   protocol::AlterPartitionReassignmentsRequest move;
   move.topics.push_back({"a", {Partition{0, Ids{11, 13}}, Partition{1, Ids{11}}}});
   move.topics.push_back({"none", {Partition{0, std::nullopt}}});
-  const auto answer = cluster.ask(leader, move);
-  CHECK(codes_of(answer.responses[0].partitions) == std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition});
-  CHECK(codes_of(answer.responses[1].partitions) == std::vector{ErrorCode::unknown_topic_or_partition});
+  const auto response = cluster.ask(leader, move);
+  CHECK(codes_of(response.responses[0].partitions) == std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition});
+  CHECK(codes_of(response.responses[1].partitions) == std::vector{ErrorCode::unknown_topic_or_partition});
 
   using Listed = std::vector<protocol::ListPartitionReassignmentsRequest::Topic>;
   protocol::ListPartitionReassignmentsRequest list;
@@ -232,20 +232,20 @@ TEST_CASE("control: leaders are elected as asked for; asked for all partitions, 
   REQUIRE(cluster.run_until([&] { return cluster.partition("a").leader == 12; }, 10s));
   protocol::ElectLeadersRequest request;
   request.topic_partitions = {{"a", {0, 7}}, {"b", {0}}, {"none", {0}}};
-  auto answer = cluster.ask(client, request);
-  CHECK(codes_of(answer.replica_election_results[0].partition_result) ==
+  auto response = cluster.ask(client, request);
+  CHECK(codes_of(response.replica_election_results[0].partition_result) ==
         std::vector{ErrorCode::preferred_leader_not_available, ErrorCode::unknown_topic_or_partition});
-  CHECK(codes_of(answer.replica_election_results[1].partition_result) == std::vector{ErrorCode::election_not_needed});
-  CHECK(codes_of(answer.replica_election_results[2].partition_result) == std::vector{ErrorCode::unknown_topic_or_partition});
+  CHECK(codes_of(response.replica_election_results[1].partition_result) == std::vector{ErrorCode::election_not_needed});
+  CHECK(codes_of(response.replica_election_results[2].partition_result) == std::vector{ErrorCode::unknown_topic_or_partition});
 
   cluster.world().restart(cluster.process(11).sim, 0ns);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(11); }, 10s));
   CHECK(cluster.ask(client, isr_change(cluster, client, "a", {11, 12})).error_code == ErrorCode::none);
   request.topic_partitions.reset();
-  answer = cluster.ask(client, request);
-  REQUIRE(answer.replica_election_results.size() == 1);
-  CHECK(answer.replica_election_results[0].topic == "a");
-  CHECK(codes_of(answer.replica_election_results[0].partition_result) == std::vector{ErrorCode::none});
+  response = cluster.ask(client, request);
+  REQUIRE(response.replica_election_results.size() == 1);
+  CHECK(response.replica_election_results[0].topic == "a");
+  CHECK(codes_of(response.replica_election_results[0].partition_result) == std::vector{ErrorCode::none});
   CHECK(cluster.partition("a").leader == 11);
   CHECK(cluster.ask(client, request).replica_election_results.empty());
 }

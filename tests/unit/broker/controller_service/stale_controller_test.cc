@@ -45,8 +45,8 @@ class Questions {
   }
 
   std::size_t count() const { return said_.size(); }
-  std::size_t answered() const {
-    return static_cast<std::size_t>(std::ranges::count_if(said_, [](const Said& said) { return said.answered; }));
+  std::size_t on_response() const {
+    return static_cast<std::size_t>(std::ranges::count_if(said_, [](const Said& said) { return said.responded; }));
   }
   std::size_t refused() const {
     return static_cast<std::size_t>(std::ranges::count_if(said_, [](const Said& said) { return said.not_controller; }));
@@ -54,7 +54,7 @@ class Questions {
 
  private:
   struct Said {
-    bool answered = false;
+    bool responded = false;
     bool not_controller = false;
   };
 
@@ -63,7 +63,7 @@ class Questions {
     Said& said = said_.emplace_back();
     controller_.env->tasks.spawn_root("test", [&said, request, &service = *controller_.service] {
       said.not_controller = is_not_controller(service.handle(request));
-      said.answered = true;
+      said.responded = true;
     });
   }
 
@@ -82,7 +82,7 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   Cluster::Process& old = *cluster.active();
   Questions before(old);
   cluster.world().run_for(100ms);
-  CHECK(before.answered() == before.count());
+  CHECK(before.on_response() == before.count());
   CHECK(before.refused() == 0);
 
   std::vector<sim::NodeId> others;
@@ -95,10 +95,10 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   CHECK(old.service->active());
   Questions after(old);
   cluster.world().run_for(5s);
-  CHECK(after.answered() == (wrong ? after.count() : 0));
+  CHECK(after.on_response() == (wrong ? after.count() : 0));
   cluster.world().heal_all();
   cluster.world().unfreeze_clock(old.sim);
-  REQUIRE(cluster.run_until([&] { return after.answered() == after.count(); }, 10s));
+  REQUIRE(cluster.run_until([&] { return after.on_response() == after.count(); }, 10s));
   CHECK(after.refused() == (wrong ? 0 : after.count()));
 }
 
@@ -112,7 +112,7 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
   std::deque<Questions> questions;
   for (int i = 0; i < 20; ++i) questions.emplace_back(*cluster.active());
   cluster.world().run_for(1s);
-  CHECK(std::ranges::all_of(questions, [](const Questions& asked) { return asked.answered() == asked.count(); }));
+  CHECK(std::ranges::all_of(questions, [](const Questions& asked) { return asked.on_response() == asked.count(); }));
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
@@ -127,15 +127,15 @@ TEST_CASE("control: a caller that waits for a controller that is paused gets a r
   const metadata::PartitionRecord partition = cluster.partition("a");
   cluster.world().pause(old.sim);
 
-  int answered = 0;
+  int responded = 0;
   const auto ask = [&](const auto& request) {
     broker.env->tasks.spawn_root("test", [&, request] {
       bool repeated = false;
-      const auto answer = broker.channel->call(request, after(broker.env->clock.now(), 30s), &repeated);
-      REQUIRE(answer.has_value());
-      CHECK_FALSE(is_not_controller(*answer));
+      const auto response = broker.channel->call(request, after(broker.env->clock.now(), 30s), &repeated);
+      REQUIRE(response.has_value());
+      CHECK_FALSE(is_not_controller(*response));
       CHECK(repeated);
-      ++answered;
+      ++responded;
     });
   };
   protocol::BrokerHeartbeatRequest heartbeat;
@@ -148,9 +148,9 @@ TEST_CASE("control: a caller that waits for a controller that is paused gets a r
   smaller.new_isr_with_epochs = {{11, broker.broker_epoch}};
   ask(protocol::AlterPartitionRequest{11, broker.broker_epoch, {{partition.topic_id, {smaller}}}});
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));
-  CHECK(answered == 0);
-  CHECK(cluster.run_until([&] { return answered == 2; }, 200ms) == !wrong);
-  CHECK(cluster.run_until([&] { return answered == 2; }, 10s));
+  CHECK(responded == 0);
+  CHECK(cluster.run_until([&] { return responded == 2; }, 200ms) == !wrong);
+  CHECK(cluster.run_until([&] { return responded == 2; }, 10s));
 }
 
 // Sent again, it would come into force a second time when the network lets the first copy through, and undo later changes.
@@ -167,9 +167,9 @@ TEST_CASE("control: a change that may have reached a controller is not sent to i
   broker.env->tasks.spawn_root("test", [&] {
     protocol::IncrementalAlterConfigsRequest change;
     change.resources.push_back({2, "a", {{"segment.bytes", 0, "20000"}}});
-    const auto answer = broker.channel->call(change, after(broker.env->clock.now(), 30s), &repeated);
-    REQUIRE_FALSE(answer.has_value());
-    error = answer.error().code;
+    const auto response = broker.channel->call(change, after(broker.env->clock.now(), 30s), &repeated);
+    REQUIRE_FALSE(response.has_value());
+    error = response.error().code;
   });
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));
   CHECK_FALSE(error);

@@ -146,10 +146,10 @@ TEST_CASE_METHOD(Rig, "consumer: members that join a large group at once share o
   Consumer a("a");
   a.beat(*this);
   beat(Consumer("b").request);
-  const auto answer = beat(Consumer("c").request);
-  CHECK(answer.member_epoch == 1);
-  CHECK(answer.heartbeat_interval_ms < 100);
-  pass(answer.heartbeat_interval_ms * 1ms);
+  const auto response = beat(Consumer("c").request);
+  CHECK(response.member_epoch == 1);
+  CHECK(response.heartbeat_interval_ms < 100);
+  pass(response.heartbeat_interval_ms * 1ms);
   a.beat(*this);
   a.beat(*this);
   CHECK(a.request.member_epoch == 2);

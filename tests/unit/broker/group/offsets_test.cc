@@ -92,8 +92,8 @@ TEST_CASE_METHOD(Rig, "offsets: a small commit cannot write a long group id a th
   add_partitions("wide", count);
   protocol::OffsetCommitRequest request{std::string(32'000, 'g'), -1, "", {}, -1, {{"wide", {}}}};
   for (int index = 0; index < count; ++index) request.topics[0].partitions.push_back({index, 1, -1, ""});
-  const auto answer = step([&](Step& taken) { return machine->commit(taken, request, 9); });
-  CHECK(answer.topics.at(0).partitions.at(0).error_code ==
+  const auto response = step([&](Step& taken) { return machine->commit(taken, request, 9); });
+  CHECK(response.topics.at(0).partitions.at(0).error_code ==
         (count == 32 ? ErrorCode::none : ErrorCode::invalid_commit_offset_size));
 }
 

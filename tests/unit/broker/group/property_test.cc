@@ -72,12 +72,12 @@ class Storm : public Rig {
 
   void act_classic(Classic& member) {
     if (member.joining != no_request && !waits(member.joining)) {
-      const auto answer = joined(std::exchange(member.joining, no_request));
+      const auto response = joined(std::exchange(member.joining, no_request));
       member.id =
-          answer.error_code == ErrorCode::none || answer.error_code == ErrorCode::member_id_required ? answer.member_id : "";
-      member.generation = answer.generation_id;
+          response.error_code == ErrorCode::none || response.error_code == ErrorCode::member_id_required ? response.member_id : "";
+      member.generation = response.generation_id;
       std::map<std::string, std::vector<int>> shares;
-      for (const auto& other : answer.members) shares[other.member_id] = {static_cast<int>(random.below(5))};
+      for (const auto& other : response.members) shares[other.member_id] = {static_cast<int>(random.below(5))};
       if (random.chance({4, 5})) sync(member.id, member.generation, shares);
       return;
     }

@@ -163,15 +163,15 @@ ErrorCode Rig::commit(const Committer& by, std::int64_t offset, const TopicParti
 
 std::int64_t Rig::offset(const TopicPartition& partition, bool require_stable) {
   const std::vector<protocol::OffsetFetchRequest::Topic> topics{{partition.topic, {partition.partition}}};
-  const auto answer = step([&](Step& taken) { return machine->fetch(taken, {"g", {}, -1, topics}, require_stable); });
-  const auto& found = answer.topics.at(0).partitions.at(0);
+  const auto response = step([&](Step& taken) { return machine->fetch(taken, {"g", {}, -1, topics}, require_stable); });
+  const auto& found = response.topics.at(0).partitions.at(0);
   return found.error_code == ErrorCode::unstable_offset_commit ? unstable : found.committed_offset;
 }
 
 ErrorCode Rig::delete_offset(const TopicPartition& partition) {
-  const auto answer =
+  const auto response =
       step([&](Step& taken) { return machine->delete_offsets(taken, {"g", {{partition.topic, {{partition.partition}}}}}); });
-  return answer.topics.empty() ? answer.error_code : answer.topics[0].partitions.at(0).error_code;
+  return response.topics.empty() ? response.error_code : response.topics[0].partitions.at(0).error_code;
 }
 
 ErrorCode Rig::delete_group() {
@@ -188,11 +188,11 @@ Consumer::Consumer(const std::string& id, const InstanceId& instance, const Name
     : request{"g", id, 0, instance, {}, 20'000, topics, {}, {}, std::vector<Beat::TopicPartitions>()} {}
 
 ErrorCode Consumer::beat(Rig& rig) {
-  const auto answer = rig.beat(request);
-  request.member_epoch = answer.member_epoch;
+  const auto response = rig.beat(request);
+  request.member_epoch = response.member_epoch;
   request.topic_partitions =
-      by_topic<Beat::TopicPartitions>(answer.assignment ? partitions_in(answer.assignment->topic_partitions) : Partitions());
-  return answer.error_code;
+      by_topic<Beat::TopicPartitions>(response.assignment ? partitions_in(response.assignment->topic_partitions) : Partitions());
+  return response.error_code;
 }
 
 ErrorCode Consumer::leave(Rig& rig, int epoch) {

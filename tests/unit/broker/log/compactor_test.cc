@@ -233,25 +233,25 @@ TEST_CASE_METHOD(CompactedLog, "compactor: retention applies only if the policy 
 TEST_CASE("compactor: random writes, transactions, failing passes and crashes end with exactly the committed table") {
   for (std::uint64_t seed = 1; seed <= 25; ++seed) {
     CAPTURE(seed);
-    RandomStream draws = RandomSource(seed).stream("test");
+    RandomStream random = RandomSource(seed).stream("test");
     CompactedLog node;
-    node.budget.map.bytes_max = 100 + draws.below(600);
+    node.budget.map.bytes_max = 100 + random.below(600);
     CompactedLog::Table committed;
     for (int step = 0; step < 60; ++step) {
       std::string records;
-      for (std::uint64_t left = 1 + draws.below(4); left > 0; --left) {
-        records += " k" + std::to_string(draws.below(12));
-        if (draws.chance({3, 4})) records += "=" + std::to_string(step);
+      for (std::uint64_t left = 1 + random.below(4); left > 0; --left) {
+        records += " k" + std::to_string(random.below(12));
+        if (random.chance({3, 4})) records += "=" + std::to_string(step);
       }
-      const std::int64_t producer = draws.between(-1, 1);
-      const bool commit = producer < 0 || draws.chance({1, 2});
+      const std::int64_t producer = random.between(-1, 1);
+      const bool commit = producer < 0 || random.chance({1, 2});
       const protocol::BatchView batch =
           keyed_batch(records, {.producer_id = producer, .producer_epoch = 0, .transactional = producer >= 0});
       REQUIRE(node.append_stable(batch.bytes()).has_value());
-      node.disk.calls_left = static_cast<int>(draws.below(150));
-      if (draws.chance({1, 3})) static_cast<void>(node.compact());
+      node.disk.calls_left = static_cast<int>(random.below(150));
+      if (random.chance({1, 3})) static_cast<void>(node.compact());
       node.disk.calls_left.reset();
-      if (draws.chance({1, 8})) node.restart(step % 2 == 0);
+      if (random.chance({1, 8})) node.restart(step % 2 == 0);
       if (producer >= 0)
         REQUIRE(node.append_stable(protocol::marker_batch(producer, 0, {.commit = commit}, 0).bytes()).has_value());
       if (commit) CompactedLog::apply(committed, batch);

@@ -29,19 +29,19 @@ struct RefusedLog : LogFixture {
   }
 
   /// Calls `work` with the scan result of the segment that caused the log to be rejected.
-  void with_survey(const std::function<void(const DamagedLog&, const SegmentSurvey&)>& work) {
+  void with_inspection(const std::function<void(const DamagedLog&, const SegmentInspection&)>& work) {
     REQUIRE(open(LogOpen::existing).error() == Errc::corrupt);
     in_fiber([&] {
       const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
-      work(damaged, damaged.survey(report.damaged_segment).value());
+      work(damaged, damaged.inspect(report.damaged_segment).value());
     });
   }
 
-  Result<> mend(const DamagedLog& damaged, const SegmentSurvey& survey) const {
+  Result<> repair(const DamagedLog& damaged, const SegmentInspection& inspection) const {
     const auto copy = [&](const LogGap& gap, std::int64_t offset) {
       return damaged.originals(gap, offset, concatenate(std::span(batches).subspan(static_cast<std::size_t>(offset / 2))));
     };
-    return damaged.rewrite(survey, copy, false);
+    return damaged.rewrite(inspection, copy, false);
   }
 
   std::vector<std::uint8_t> all_bytes() {
@@ -60,12 +60,12 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: whichever byte has rotted, another re
   const std::size_t byte = GENERATE(range<std::size_t>(0, 9 * batch_bytes, 7));
   disk.bytes_of("t-0/" + segment_file_name(static_cast<std::int64_t>(byte / (3 * batch_bytes) * 6)))[byte % (3 * batch_bytes)] ^=
       16;
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
-    REQUIRE(survey.gaps.size() == 1);
-    CHECK(survey.gaps[0].begin == static_cast<std::int64_t>(byte / batch_bytes * 2));
-    CHECK(survey.gaps[0].end == survey.gaps[0].begin + 2);
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(inspection.gaps[0].begin == static_cast<std::int64_t>(byte / batch_bytes * 2));
+    CHECK(inspection.gaps[0].end == inspection.gaps[0].begin + 2);
     CHECK(damaged.former_extent().value() == *known);
-    REQUIRE(mend(damaged, survey).has_value());
+    REQUIRE(repair(damaged, inspection).has_value());
   });
   CHECK(all_bytes() == good);
   CHECK(reopen_after_power_loss().has_value());
@@ -77,7 +77,7 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a segment that is short or gone is co
   const int left = GENERATE(-1, 0, 81, 100);
   if (left < 0) REQUIRE(disk.remove(path, no_deadline).has_value());
   if (left >= 0) disk.bytes_of(path).resize(static_cast<std::size_t>(left));
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { REQUIRE(mend(damaged, survey).has_value()); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { REQUIRE(repair(damaged, inspection).has_value()); });
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(all_bytes() == good);
 }
@@ -85,8 +85,8 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a segment that is short or gone is co
 TEST_CASE_METHOD(RefusedLog, "damaged log: a batch of another leader epoch does not fill a gap") {
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
   protocol::BatchView::parse(batches[4])->stamp(8, 1);
-  with_survey(
-      [&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK(mend(damaged, survey).error() == Errc::not_found); });
+  with_inspection(
+      [&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK(repair(damaged, inspection).error() == Errc::not_found); });
   CHECK_FALSE(disk.exists(second_segment + ".tmp"));
 }
 
@@ -96,15 +96,15 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: without the epoch file, the epoch aft
   const bool is_stale = GENERATE(false, true);
   for (std::size_t i = 4; is_stale && i < batches.size(); ++i)
     protocol::BatchView::parse(batches[i])->stamp(2 * static_cast<std::int64_t>(i), 1);
-  with_survey(
-      [&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK(mend(damaged, survey).has_error() == is_stale); });
+  with_inspection(
+      [&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK(repair(damaged, inspection).has_error() == is_stale); });
 }
 
 TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and the epochs of what is given up") {
   std::fill_n(disk.bytes_of(second_segment).begin(), 2 * batch_bytes, 0);
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     const auto fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> { return damaged.fillers(gap, offset); };
-    REQUIRE(damaged.rewrite(survey, fillers, false).has_value());
+    REQUIRE(damaged.rewrite(inspection, fillers, false).has_value());
   });
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(offsets_from(0).size() == 9);
@@ -113,9 +113,9 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and th
 
 TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the first gap, and leaves a note") {
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
-    REQUIRE(damaged.can_cut(survey));
-    REQUIRE(damaged.cut(survey, survey.gaps.front().begin, {}).has_value());
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(damaged.can_cut(inspection));
+    REQUIRE(damaged.cut(inspection, inspection.gaps.front().begin, {}).has_value());
   });
   known.reset();
   REQUIRE(reopen_after_power_loss().has_value());
@@ -126,13 +126,13 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the firs
 TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that another replica can give") {
   disk.bytes_of(second_segment)[70] ^= 1;
   disk.bytes_of(second_segment)[GENERATE(1U, 2U) * batch_bytes + 70] ^= 1;
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) {
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     const auto first_four = [&](const LogGap& gap, std::int64_t offset) {
       return damaged.originals(gap, offset, offset == 6 ? batches[3] : Slice());
     };
-    const std::int64_t end = damaged.first_lacking(survey, first_four).value();
-    CHECK(end == (survey.gaps.size() == 1 ? 8 : 10));
-    REQUIRE(damaged.cut(survey, end, first_four).has_value());
+    const std::int64_t end = damaged.first_lacking(inspection, first_four).value();
+    CHECK(end == (inspection.gaps.size() == 1 ? 8 : 10));
+    REQUIRE(damaged.cut(inspection, end, first_four).has_value());
   });
   known.reset();
   REQUIRE(reopen_after_power_loss().has_value());
@@ -142,14 +142,14 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that
 TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut after a batch whose leader epoch may have rotted") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
   disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;  // it was 1, as in the next batch
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { CHECK_FALSE(damaged.can_cut(survey)); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK_FALSE(damaged.can_cut(inspection)); });
 }
 
 TEST_CASE_METHOD(RefusedLog, "damaged log: a batch after a gap whose base offset has rotted is not kept at that offset") {
   const std::vector<std::uint8_t> good = all_bytes();
   disk.bytes_of(second_segment)[70] ^= 1;
   disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // 8 becomes 10
-  with_survey([&](const DamagedLog& damaged, const SegmentSurvey& survey) { REQUIRE(mend(damaged, survey).has_value()); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { REQUIRE(repair(damaged, inspection).has_value()); });
   CHECK(all_bytes() == good);
 }
 
@@ -157,9 +157,9 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen th
   std::vector<std::uint8_t>& bytes = disk.bytes_of(second_segment);
   std::copy_n(bytes.begin() + batch_bytes, batch_bytes, bytes.begin() + 3);
   std::fill_n(bytes.begin() + batch_bytes + 3, batch_bytes - 3, 0);
-  with_survey([&](const DamagedLog&, const SegmentSurvey& survey) {
-    REQUIRE(survey.gaps.size() == 1);
-    CHECK(survey.gaps[0].end == 10);
+  with_inspection([&](const DamagedLog&, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.size() == 1);
+    CHECK(inspection.gaps[0].end == 10);
   });
 }
 

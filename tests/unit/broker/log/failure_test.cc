@@ -179,8 +179,8 @@ namespace {
 
 /// A log with four batches. The first batch is being synced. The second was written after it, too
 /// late for that sync. The third is in the next segment, and the fourth has found the disk full.
-struct FullBehindASync : LogFixture {
-  FullBehindASync() {
+struct FullAfterASync : LogFixture {
+  FullAfterASync() {
     config.segment_bytes = 200;  // two batches
     REQUIRE(lead(0).has_value());
     disk.syncs_pass.reset();
@@ -196,7 +196,7 @@ struct FullBehindASync : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(FullBehindASync, "failure: what is left of a log that is cut for want of space is durable, in every segment") {
+TEST_CASE_METHOD(FullAfterASync, "failure: what is left of a log that is cut for want of space is durable, in every segment") {
   disk.syncs_pass.set();
   settle();
   REQUIRE(log->acknowledgeable_end() == 3);
@@ -205,7 +205,7 @@ TEST_CASE_METHOD(FullBehindASync, "failure: what is left of a log that is cut fo
   CHECK(log->log_end() == 3);
 }
 
-TEST_CASE_METHOD(FullBehindASync, "failure: when a sync of what is left finds no space either, that goes, too") {
+TEST_CASE_METHOD(FullAfterASync, "failure: when a sync of what is left finds no space either, that goes, too") {
   disk.drops_after_failed_sync = true;
   disk.syncs_left = 1;  // that of the first batch
   disk.syncs_pass.set();

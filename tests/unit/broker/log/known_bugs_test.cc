@@ -116,7 +116,7 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-6683, a batch that was refus
   Slice large = make_batch(2, 200);
   number(large, 7, 0, 2);
   CHECK(append_stable(large).error() == Errc::too_large);
-  const replication::ProducerVerdict retried = log->producers().judge(retry_of(7, 0, 2));
+  const replication::ProducerVerdict retried = log->producers().check(retry_of(7, 0, 2));
   CHECK(std::holds_alternative<replication::DuplicateBatch>(retried) == wrong);
   CHECK(log->check_invariants().has_value() == wrong);
 }

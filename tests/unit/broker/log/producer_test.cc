@@ -12,10 +12,10 @@ namespace {
 
 struct ProducerFixture : LogFixture {
   bool is_duplicate(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
-    return std::holds_alternative<DuplicateBatch>(log->producers().judge(retry_of(id, epoch, sequence)));
+    return std::holds_alternative<DuplicateBatch>(log->producers().check(retry_of(id, epoch, sequence)));
   }
   bool is_next(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
-    return std::holds_alternative<replication::AcceptBatch>(log->producers().judge(retry_of(id, epoch, sequence))) &&
+    return std::holds_alternative<replication::AcceptBatch>(log->producers().check(retry_of(id, epoch, sequence))) &&
            log->producers().entries().contains(id);
   }
   void append_ok(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {

@@ -141,7 +141,7 @@ TEST_CASE_METHOD(RepairFixture, "repair: an index that was made from damaged hea
   rot(4, 36);  // the greatest timestamp of all, as it seems
   crash();
   REQUIRE(open(LogOpen::existing).has_value());
-  Result<std::optional<TimestampPlace>> newest = Error(Errc::internal);
+  Result<std::optional<TimestampPosition>> newest = Error(Errc::internal);
   in_fiber([&] { newest = log->find_max_timestamp(6); });
   REQUIRE(newest.error() == Errc::corrupt);
   REQUIRE(log->take_damage().has_value());
@@ -155,11 +155,11 @@ TEST_CASE_METHOD(RepairFixture, "repair: a check looks at the disk, whatever is 
   config.tail_cache_bytes = 1 << 20;
   fill();
   rot(1, 70);
-  std::vector<std::int64_t> places;
+  std::vector<std::int64_t> positions;
   in_fiber([&] {
-    for (std::int64_t offset = 0; offset < log->durable_end(); places.push_back(offset)) offset = log->scrub(offset, 1).value();
+    for (std::int64_t offset = 0; offset < log->durable_end(); positions.push_back(offset)) offset = log->scrub(offset, 1).value();
   });
-  CHECK(places == std::vector<std::int64_t>{1, 3, 4, 5, 6});
+  CHECK(positions == std::vector<std::int64_t>{1, 3, 4, 5, 6});
   REQUIRE(log->has_damage());
   CHECK(log->take_damage()->met_at == 1);
   CHECK_FALSE(log->has_damage());

@@ -26,7 +26,7 @@ struct TransactionLog : LogFixture {
   }
 
   const Written& at(std::int64_t offset) const { return model[static_cast<std::size_t>(offset)]; }
-  std::int64_t marker_behind(std::int64_t offset) const {
+  std::int64_t marker_after(std::int64_t offset) const {
     for (std::int64_t i = offset; i < std::ssize(model); ++i) {
       if (at(i).producer == at(offset).producer && at(i).kind != Kind::data) return i;
     }
@@ -39,7 +39,7 @@ struct TransactionLog : LogFixture {
     bool open_at_start = false;  // a cut may forget that, since it reads producers back from what is not deleted
     for (std::int64_t offset = 0; offset < std::ssize(model); ++offset) {
       if (at(offset).kind != Kind::data) continue;
-      const std::int64_t marker = marker_behind(offset);
+      const std::int64_t marker = marker_after(offset);
       if (offset < log->log_start()) {
         open_at_start |= marker >= watermark;
         continue;

@@ -241,7 +241,7 @@ TEST_CASE_METHOD(TrimFixture, "log: a search under way takes a cut for no damage
   config.segment_bytes = 10 * more_than_is_read_at_once;
   REQUIRE(open().has_value());
   for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch(1, more_than_is_read_at_once, 1000 + i)).has_value());
-  Result<std::optional<TimestampPlace>> found = Error(Errc::internal);
+  Result<std::optional<TimestampPosition>> found = Error(Errc::internal);
   disk.hold_next_read = true;
   world.spawn_root("search", [&] { found = log->find_max_timestamp(3); });
   settle();

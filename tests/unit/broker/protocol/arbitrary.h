@@ -45,8 +45,8 @@ inline std::string text() {
 }
 
 template <class T>
-void set(void* value, const T& drawn) {
-  std::memcpy(value, &drawn, sizeof drawn);
+void set(void* value, const T& sampled) {
+  std::memcpy(value, &sampled, sizeof sampled);
 }
 
 /// `value` points to a default object of `type`.
@@ -64,8 +64,8 @@ inline void fill(const WireType& type, void* value, Format format, bool may_be_n
                                  static_cast<std::uint64_t>(number(0, 255))));
     case WireKind::string: *static_cast<std::string*>(value) = text(); return;
     case WireKind::blob: {
-      const std::string drawn = text();
-      return static_cast<Blob*>(value)->assign(drawn.begin(), drawn.end());
+      const std::string sampled = text();
+      return static_cast<Blob*>(value)->assign(sampled.begin(), sampled.end());
     }
     case WireKind::records:
       for (std::size_t parts = count(2); parts > 0; --parts)

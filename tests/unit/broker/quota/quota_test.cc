@@ -28,7 +28,7 @@ const QuotaName by_default{QuotaScope::by_default};
 
 QuotaName named(std::string name) { return {QuotaScope::named, std::move(name)}; }
 Limit bytes_per_second(double rate) { return limit_of(QuotaKind::producer_byte_rate, rate, {}); }
-std::int64_t draw(std::int64_t least, std::int64_t most) { return *rc::gen::resize(100, rc::gen::inRange(least, most + 1)); }
+std::int64_t sample(std::int64_t least, std::int64_t most) { return *rc::gen::resize(100, rc::gen::inRange(least, most + 1)); }
 
 TEST_CASE("bucket: 13,109 bytes at 1,000 a second give Kafka's delay of 3,109 ms") {
   TokenBucket bucket;
@@ -43,8 +43,8 @@ TEST_CASE("bucket: 13,109 bytes at 1,000 a second give Kafka's delay of 3,109 ms
 
 TEST_CASE("bucket: a client that waits out each delay gets its quota, and no more in any stretch of time") {
   CHECK(rc::check([] {
-    const Limit limit = bytes_per_second(static_cast<double>(draw(100, 1'000'000)));
-    const bool is_greedy = draw(0, 1) == 1;
+    const Limit limit = bytes_per_second(static_cast<double>(sample(100, 1'000'000)));
+    const bool is_greedy = sample(0, 1) == 1;
     TokenBucket bucket;
     Time now = start;
     struct Request {
@@ -53,8 +53,8 @@ TEST_CASE("bucket: a client that waits out each delay gets its quota, and no mor
     };
     std::vector<Request> requests;
     for (int i = 0; i < 30; ++i) {
-      if (!is_greedy) now += std::chrono::milliseconds(draw(0, 15'000));
-      const std::int64_t bytes = draw(0, 30 * limit.rate);
+      if (!is_greedy) now += std::chrono::milliseconds(sample(0, 15'000));
+      const std::int64_t bytes = sample(0, 30 * limit.rate);
       const Time sent = now;
       now += bucket.charge(now, bytes, limit);
       RC_ASSERT(bucket.delay(now, limit).count() == 0);
@@ -74,12 +74,12 @@ TEST_CASE("bucket: no quota and no charge overflows, and no delay exceeds the lo
     TokenBucket bucket;
     Time now = start;
     for (int i = 0; i < 10; ++i) {
-      const auto kind = static_cast<QuotaKind>(draw(0, metadata::quota_kind_count - 1));
-      const Windows windows{static_cast<std::int32_t>(draw(1, 1000)), std::chrono::seconds(draw(1, 3600))};
-      const Limit limit = limit_of(kind, std::ldexp(1.0, static_cast<int>(draw(-1000, 1000) / draw(1, 30))), windows);
-      now += Duration(draw(0, 1'000'000'000));
+      const auto kind = static_cast<QuotaKind>(sample(0, metadata::quota_kind_count - 1));
+      const Windows windows{static_cast<std::int32_t>(sample(1, 1000)), std::chrono::seconds(sample(1, 3600))};
+      const Limit limit = limit_of(kind, std::ldexp(1.0, static_cast<int>(sample(-1000, 1000) / sample(1, 30))), windows);
+      now += Duration(sample(0, 1'000'000'000));
       const Duration before = bucket.delay(now, limit);
-      const Duration delay = bucket.charge(now, INT64_MAX >> draw(0, 63), limit);
+      const Duration delay = bucket.charge(now, INT64_MAX >> sample(0, 63), limit);
       RC_ASSERT(delay.count() >= before.count());
       RC_ASSERT(delay.count() <= limit.delay_max.count());
       RC_ASSERT(bucket.available(now, limit) >= 0);
@@ -120,8 +120,8 @@ TEST_CASE("precedence: of any set of entities the first in Kafka's order wins, a
                                           {{}, named("c")},         {{}, by_default}};
   for (unsigned set = 0; set < 256; ++set) {
     QuotaTable quotas{{{named("c")}, 99}, {{named("u"), named("x")}, 99}, {{named("x"), named("c")}, 99}, {{{}, named("u")}, 99}};
-    for (unsigned place = 0; place < 8; ++place) {
-      if ((set >> place & 1) != 0) quotas[in_order[place]] = place + 1;
+    for (unsigned position = 0; position < 8; ++position) {
+      if ((set >> position & 1) != 0) quotas[in_order[position]] = position + 1;
     }
     const std::optional<Rule> rule = rule_for_client(quotas, "u", "c");
     REQUIRE((rule ? rule->value : 0) == (set == 0 ? 0 : std::countr_zero(set) + 1));
@@ -157,8 +157,8 @@ TEST_CASE("budgets: invented client ids neither exceed the memory nor make the b
     };
     const Time paid = now + bucket_of("debtor").charge(now, 1'000'000, limit);
     for (int i = 0; i < 100; ++i) {
-      now += std::chrono::milliseconds(draw(0, 1000));
-      bucket_of(std::string(static_cast<std::size_t>(draw(0, 300)), 'x') + std::to_string(i)).charge(now, draw(0, 50'000), limit);
+      now += std::chrono::milliseconds(sample(0, 1000));
+      bucket_of(std::string(static_cast<std::size_t>(sample(0, 300)), 'x') + std::to_string(i)).charge(now, sample(0, 50'000), limit);
       RC_ASSERT(budgets.bytes() <= bytes_max + Budgets::bucket_bytes);
       RC_ASSERT(bucket_of("debtor").delay(now, limit).count() == (paid - now).count());
     }

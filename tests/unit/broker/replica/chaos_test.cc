@@ -31,13 +31,13 @@ class Chaos {
   }
 
   void run(int steps) {
-    const std::int64_t wiped_at = draw(steps);
+    const std::int64_t wiped_at = sample(steps);
     for (int i = 0; i < steps; ++i) {
       if (i == wiped_at) replace_disk(any_broker());
       for (int j = 0; j < 3; ++j) produce();
       disturb();
-      const bool short_step = draw(3) != 0;
-      cluster_.run_for(std::chrono::milliseconds(draw(short_step ? 40 : 600)));
+      const bool short_step = sample(3) != 0;
+      cluster_.run_for(std::chrono::milliseconds(sample(short_step ? 40 : 600)));
       restart_failed();
       note();
     }
@@ -70,14 +70,14 @@ class Chaos {
     options.brokers = brokers;
     return options;
   }
-  std::int64_t draw(std::int64_t below) { return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below))); }
-  BrokerId any_broker() { return static_cast<BrokerId>(1 + draw(brokers)); }
+  std::int64_t sample(std::int64_t below) { return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below))); }
+  BrokerId any_broker() { return static_cast<BrokerId>(1 + sample(brokers)); }
 
   // To the leader in the metadata, or to a broker that may still take itself for the leader.
   void produce() {
-    const auto which = static_cast<std::size_t>(draw(partitions));
+    const auto which = static_cast<std::size_t>(sample(partitions));
     const BrokerId leader = cluster_.at(names_[which]).leader;
-    const BrokerId to = draw(4) == 0 || leader == metadata::no_broker ? any_broker() : leader;
+    const BrokerId to = sample(4) == 0 || leader == metadata::no_broker ? any_broker() : leader;
     if (!cluster_.up(to)) return;
     const std::string value = std::to_string(++values_);
     sent_.push_back({which, value, cluster_.produce(to, names_[which], value, -1, timeout)});
@@ -93,7 +93,7 @@ class Chaos {
   void disturb() {
     const BrokerId id = any_broker();
     const BrokerId other = static_cast<BrokerId>(1 + id % brokers);
-    switch (draw(12)) {
+    switch (sample(12)) {
       case 0: return cluster_.cut_link(id, other);
       case 1:
       case 2: return cluster_.cut_link(id, other, false);
@@ -102,18 +102,18 @@ class Chaos {
       case 5: return cluster_.cut_from_controller(id, false);
       case 6: return power_loss(id);
       case 7:
-        if (draw(3) == 0) {
+        if (sample(3) == 0) {
           for (BrokerId each = 1; each <= brokers; ++each) power_loss(each);
         }
         return;
       case 8:
         cluster_.world().kill(cluster_.node(id));
-        return cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(draw(3000)));
+        return cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(sample(3000)));
       default: return;
     }
   }
 
-  void power_loss(BrokerId id) { cluster_.power_loss(id, std::chrono::milliseconds(draw(5000))); }
+  void power_loss(BrokerId id) { cluster_.power_loss(id, std::chrono::milliseconds(sample(5000))); }
 
   bool settles(const TopicIdPartition& name) {
     return cluster_.run_until([&] {
@@ -129,7 +129,7 @@ class Chaos {
       if (!cluster_.replicas(id).disk_failure() && cluster_.replicas(id).offline().empty()) continue;
       restarted_[id] = cluster_.world().now();
       cluster_.world().kill(cluster_.node(id));
-      cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(draw(2000)));
+      cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(sample(2000)));
     }
   }
 
@@ -140,7 +140,7 @@ class Chaos {
     for (const TopicIdPartition& name : names_) REQUIRE(settles(name));
     cluster_.world().crash(cluster_.node(id));
     cluster_.wipe(id);
-    cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(draw(5000)));
+    cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(sample(5000)));
     REQUIRE(cluster_.run_until([&] { return cluster_.image().broker(id)->fenced; }));
     for (const TopicIdPartition& name : names_) REQUIRE(settles(name));
     set_sync_errors({1, 2000});

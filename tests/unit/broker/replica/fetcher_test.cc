@@ -17,9 +17,9 @@ struct FetcherRun {
   ReplicaFetcher fetcher;
   TaskGroup tasks;
 
-  FetcherRun(Env& environment, std::function<Result<FetchResponse>(const FetchRequest&)> answer)
+  FetcherRun(Env& environment, std::function<Result<FetchResponse>(const FetchRequest&)> response)
       : env(environment),
-        peers{.fetch = [answer = std::move(answer)](BrokerId, const FetchRequest& request, Time) { return answer(request); },
+        peers{.fetch = [response = std::move(response)](BrokerId, const FetchRequest& request, Time) { return response(request); },
               .read = {},
               .alter_partition = {}},
         fetcher(env, peers,
@@ -43,16 +43,16 @@ struct FetcherRun {
 FetchResponse one_record_where(const FetchRequest& request, const std::function<bool(std::int32_t)>& fits) {
   FetchResponse response;
   for (const FetchRequest::Topic& topic : request.topics) {
-    auto& answers = response.responses.emplace_back();
-    answers.topic_id = topic.topic_id;
+    auto& responses = response.responses.emplace_back();
+    responses.topic_id = topic.topic_id;
     for (const auto& wanted : topic.partitions) {
-      auto& answer = answers.partitions.emplace_back();
-      answer.partition_index = wanted.partition;
-      answer.high_watermark = 1000;
+      auto& reply = responses.partitions.emplace_back();
+      reply.partition_index = wanted.partition;
+      reply.high_watermark = 1000;
       if (!fits(wanted.partition)) continue;
       const Slice batch = batch_of("x");
       protocol::BatchView::parse(batch).value().stamp(wanted.fetch_offset, epoch);
-      answer.records.append(batch);
+      reply.records.append(batch);
     }
   }
   return response;
@@ -167,13 +167,13 @@ TEST_CASE("fetcher: a replica counts as catching up while it lacks what is commi
     LonePartition late(env, {}, 0, {1});
     const Slice batch = batch_of("x");
     protocol::BatchView::parse(batch).value().stamp(0, epoch);
-    FetchResponse::Topic::Partition answer;
-    answer.high_watermark = 2;
-    answer.records.append(batch);
-    late.partition->fetched(late.partition->fetch_position(), answer);
+    FetchResponse::Topic::Partition response;
+    response.high_watermark = 2;
+    response.records.append(batch);
+    late.partition->fetched(late.partition->fetch_position(), response);
     wait(env, 1s);
     CHECK(late.partition->lacks_committed());
-    late.answer(1);
+    late.respond(1);
     wait(env, 1s);
     CHECK_FALSE(late.partition->lacks_committed());
     late.partition->retire();

@@ -39,23 +39,23 @@ struct LonePartition {
 
   /// Delivers a leader's response with these batches. They start at the follower's log end, and are
   /// all committed.
-  void answer(const std::vector<Slice>& batches) {
+  void respond(const std::vector<Slice>& batches) {
     const replication::FetchPosition asked = partition->fetch_position();
-    protocol::FetchResponse::Topic::Partition answer;
-    answer.high_watermark = asked.fetch_offset;
+    protocol::FetchResponse::Topic::Partition response;
+    response.high_watermark = asked.fetch_offset;
     for (const Slice& bytes : batches) {
       const protocol::BatchView batch = protocol::BatchView::parse(bytes).value();
-      batch.stamp(answer.high_watermark, epoch);
-      answer.high_watermark = batch.next_offset();
-      answer.records.append(bytes);
+      batch.stamp(response.high_watermark, epoch);
+      response.high_watermark = batch.next_offset();
+      response.records.append(bytes);
     }
-    partition->fetched(asked, answer);
+    partition->fetched(asked, response);
   }
   /// Delivers a leader's response with `count` batches of one record each.
-  void answer(int count) {
+  void respond(int count) {
     std::vector<Slice> batches;
     for (int i = 0; i < count; ++i) batches.push_back(batch_of(std::string(60, 'x')));
-    answer(batches);
+    respond(batches);
   }
   bool may_fetch() const { return partition->fetch_due(leader) != no_deadline; }
 };

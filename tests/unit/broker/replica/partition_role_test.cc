@@ -37,7 +37,7 @@ ReplicaFetch fetch_at(std::int64_t offset) {
 TEST_CASE("partition: what an ended role was about to cut off stays") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
-    follower.answer(2);
+    follower.respond(2);
     wait(env, 1s);
     protocol::FetchResponse::Topic::Partition parted;
     parted.diverging_epoch = {.epoch = epoch, .end_offset = 1};
@@ -52,7 +52,7 @@ TEST_CASE("partition: what an ended role was about to cut off stays") {
 TEST_CASE("partition: a follower gets nothing from a read that has outlasted the leader's role") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition lone(env, {});
-    lone.answer(2);
+    lone.respond(2);
     wait(env, 1s);
     forget_in_memory(lone);
     lead(lone, {leader, self});
@@ -73,7 +73,7 @@ TEST_CASE("partition: a follower gets nothing from a read that has outlasted the
 TEST_CASE("partition: a consumer that waits for a repair is told when the leader's role ends") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
-    lone.answer(2);
+    lone.respond(2);
     wait(env, 1s);
     forget_in_memory(lone);
     lead(lone, {leader, self});
@@ -96,7 +96,7 @@ TEST_CASE("partition: nothing is thrown away by settings that are not the topic'
     config.segment_bytes = 300;  // two batches
     config.retention_bytes = 0;
     LonePartition follower(env, config);
-    follower.answer(6);
+    follower.respond(6);
     wait(env, 1s);
     TopicConfig refused = config;
     refused.segment_bytes = 1;

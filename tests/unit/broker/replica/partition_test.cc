@@ -9,7 +9,7 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     TopicConfig config;
     config.segment_bytes = 300;  // two batches
     LonePartition follower(env, config);
-    follower.answer(1);
+    follower.respond(1);
     wait(env, 1s);
     REQUIRE(follower.may_fetch());
     PartitionLog& log = follower.partition->log();
@@ -19,7 +19,7 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     // synced.
     world.disk(node).sync_time = {.min = 5s};
     world.disk(node).capacity_bytes = world.disk_used_bytes(node) + 200;
-    follower.answer(3);
+    follower.respond(3);
     wait(env, 1s);
     REQUIRE(log.log_end() == 2);
     REQUIRE(log.durable_end() == 1);
@@ -30,7 +30,7 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     CHECK(log.durable_end() == 2);
     CHECK(follower.partition->fetch_position().fetch_offset == 2);
     world.disk(node) = {};
-    follower.answer(2);
+    follower.respond(2);
     wait(env, 1s);
     CHECK(log.durable_end() == 4);
     follower.partition->retire();
@@ -40,10 +40,10 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
 TEST_CASE("partition: a disk that does not respond for disk.timeout.ms takes the log offline") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition follower(env, {});
-    follower.answer(1);
+    follower.respond(1);
     wait(env, 1s);
     world.disk(node).sync_time = {.min = 90s, .max = 90s};
-    follower.answer(1);
+    follower.respond(1);
     wait(env, 61s);
     CHECK(follower.partition->log().fenced());
     follower.partition->retire();
@@ -53,15 +53,15 @@ TEST_CASE("partition: a disk that does not respond for disk.timeout.ms takes the
 TEST_CASE("partition: with its disk full, a follower that its leader has trimmed past waits for space to start over") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition follower(env, {});
-    follower.answer(2);
+    follower.respond(2);
     wait(env, 1s);
     PartitionLog& log = follower.partition->log();
     REQUIRE(log.write_checkpoint().has_value());
     const auto trimmed = [&] {
-      protocol::FetchResponse::Topic::Partition answer;
-      answer.error_code = ErrorCode::offset_out_of_range;
-      answer.log_start_offset = 100;
-      follower.partition->fetched(follower.partition->fetch_position(), answer);
+      protocol::FetchResponse::Topic::Partition response;
+      response.error_code = ErrorCode::offset_out_of_range;
+      response.log_start_offset = 100;
+      follower.partition->fetched(follower.partition->fetch_position(), response);
       wait(env, 1s);
     };
     world.disk(node).capacity_bytes = world.disk_used_bytes(node);
@@ -80,7 +80,7 @@ TEST_CASE("partition: with its disk full, a follower that its leader has trimmed
 TEST_CASE("partition: a log that a cut has emptied names no epoch before records have come, whatever the watermark is") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
-    follower.answer(2);
+    follower.respond(2);
     wait(env, 1s);
     const PartitionLog& log = follower.partition->log();
     const auto names_epoch = [&] {
@@ -88,20 +88,20 @@ TEST_CASE("partition: a log that a cut has emptied names no epoch before records
              replication::no_epoch;
     };
     CHECK(names_epoch());
-    protocol::FetchResponse::Topic::Partition answer;
-    answer.error_code = ErrorCode::offset_out_of_range;
-    answer.log_start_offset = 100;
-    follower.partition->fetched(follower.partition->fetch_position(), answer);
+    protocol::FetchResponse::Topic::Partition response;
+    response.error_code = ErrorCode::offset_out_of_range;
+    response.log_start_offset = 100;
+    follower.partition->fetched(follower.partition->fetch_position(), response);
     wait(env, 1s);
     REQUIRE(log.log_start() == 100);
     CHECK_FALSE(names_epoch());
-    answer.error_code = ErrorCode::none;  // there was no space for records of it
-    answer.high_watermark = 200;
-    follower.partition->fetched(follower.partition->fetch_position(), answer);
+    response.error_code = ErrorCode::none;  // there was no space for records of it
+    response.high_watermark = 200;
+    follower.partition->fetched(follower.partition->fetch_position(), response);
     wait(env, 1s);
     CHECK(follower.partition->high_watermark() == 100);
     CHECK_FALSE(names_epoch());
-    follower.answer(1);
+    follower.respond(1);
     wait(env, 1s);
     CHECK(names_epoch());
     follower.partition->retire();
@@ -116,7 +116,7 @@ TEST_CASE("partition: a record that was deleted from the front of a batch is not
       for (const std::int64_t date : dates) builder.append(date, std::nullopt, std::nullopt);
       return std::move(builder).build().value();
     };
-    follower.answer(std::vector<Slice>{dated({50, 20, 30}), dated({25, 40})});
+    follower.respond(std::vector<Slice>{dated({50, 20, 30}), dated({25, 40})});
     wait(env, 1s);
     const auto found = [&](std::int64_t timestamp) {
       return follower.partition->find_offset(timestamp, ReadFrom::any_replica).value().offset;

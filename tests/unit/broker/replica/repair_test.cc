@@ -35,12 +35,12 @@ struct RottenCluster : ReplicaCluster {
     in_fiber(id, [this, id, name, offset, byte] {
       Disk& disk = world().env(node(id)).disk;
       const std::size_t batch_bytes = batch_of("a").size();
-      const std::uint64_t place = static_cast<std::uint64_t>(offset) * batch_bytes + (byte == 0 ? batch_bytes - 2 : byte);
+      const std::uint64_t index = static_cast<std::uint64_t>(offset) * batch_bytes + (byte == 0 ? batch_bytes - 2 : byte);
       const std::string path = partition(id, name)->log().directory() + "/" + segment_file_name(0);
       const std::unique_ptr<File> file = disk.open(path, OpenMode::write, no_deadline).value();
-      const std::uint8_t old = file->read_at(place, 1, no_deadline).value()[0];
+      const std::uint8_t old = file->read_at(index, 1, no_deadline).value()[0];
       const Slice rotten = Slice::copy_of(std::vector<std::uint8_t>{static_cast<std::uint8_t>(old ^ 4)});
-      REQUIRE(file->write_at(place, std::span<const Slice>(&rotten, 1), no_deadline).has_value());
+      REQUIRE(file->write_at(index, std::span<const Slice>(&rotten, 1), no_deadline).has_value());
       REQUIRE(file->sync(no_deadline).has_value());
     });
   }
@@ -164,8 +164,8 @@ TEST_CASE("repair: two replicas that are damaged at the same position do not wai
   int refused = 0;
   const auto read = [&](BrokerId id) {
     cluster.on(id, [&cluster, &refused, name, id] {
-      const Outcome<PartitionRead> answer = cluster.partition(id, name)->read(1, 1 << 20, true, ReadFrom::any_replica);
-      if (!answer && answer.error().code == ErrorCode::corrupt_message) ++refused;
+      const Outcome<PartitionRead> response = cluster.partition(id, name)->read(1, 1 << 20, true, ReadFrom::any_replica);
+      if (!response && response.error().code == ErrorCode::corrupt_message) ++refused;
     });
   };
   read(1);
@@ -245,7 +245,7 @@ TEST_CASE("repair: a log that is cut while it is being read through does not kee
     TopicConfig config;
     config.segment_bytes = 300;  // two batches
     LonePartition lone(env, config);
-    lone.answer(4);
+    lone.respond(4);
     wait(env, 1s);
     REQUIRE(lone.partition->log().segment_count() == 2);
     int passes = 0;

@@ -212,10 +212,10 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
       }
     } else if (!member.cut_off) {
       const bool failed = replicas.disk_failure().has_value();
-      const auto answer = controller_.heartbeat(world_.now(), {id, member.epoch, replicas.applied(), failed, false});
-      if (answer) {
-        member.fenced = answer->fenced;
-        wanted = answer->log_ends_wanted;
+      const auto response = controller_.heartbeat(world_.now(), {id, member.epoch, replicas.applied(), failed, false});
+      if (response) {
+        member.fenced = response->fenced;
+        wanted = response->log_ends_wanted;
       }
       for (const TopicIdPartition& name : wanted) {
         if (const auto end = replicas.log_state(name)) {
@@ -271,10 +271,10 @@ Peers ReplicaCluster::peers_of(BrokerId id, Env& env) {
   peers.alter_partition = [this, id, &env](const protocol::AlterPartitionRequest& request, Time,
                                            bool&) -> Result<protocol::AlterPartitionResponse> {
     TRY(sleep_until(after(env.clock.now(), 2ms)));
-    Result<protocol::AlterPartitionResponse> answer = alter(id, request);
+    Result<protocol::AlterPartitionResponse> response = alter(id, request);
     TRY(sleep_until(after(env.clock.now(), 2ms)));
-    if (lose_answers > 0 && lose_answers-- > 0) return Error(Errc::closed);
-    return answer;
+    if (lose_responses > 0 && lose_responses-- > 0) return Error(Errc::closed);
+    return response;
   };
   return peers;
 }
@@ -283,7 +283,7 @@ Peers ReplicaCluster::peers_of(BrokerId id, Env& env) {
 struct ReplicaCluster::Call {
   FetchRequest request;
   std::optional<FetchResponse> response;
-  Event answered;
+  Event responded;
 };
 
 Result<FetchResponse> ReplicaCluster::fetch(BrokerId from, BrokerId to, Env& env, const FetchRequest& request, Time deadline) {
@@ -294,10 +294,10 @@ Result<FetchResponse> ReplicaCluster::fetch(BrokerId from, BrokerId to, Env& env
   call->request = request;
   on(to, [this, to, call] {
     call->response = serve_fetch(to, world_.env(node(to)), call->request);
-    call->answered.set();
+    call->responded.set();
   });
-  const Result<> answered = call->answered.wait(deadline);
-  if (!answered) return answered.error();
+  const Result<> responded = call->responded.wait(deadline);
+  if (!responded) return responded.error();
   TRY(sleep_until(after(env.clock.now(), 1ms)));
   if (!linked(from, to)) return Error(Errc::closed);
   for (const auto& topic : call->response->responses) {
@@ -321,14 +321,14 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
     FetchResponse response;
     bool worth_it = false;
     for (const auto& topic : request.topics) {
-      auto& answers = response.responses.emplace_back();
-      answers.topic_id = topic.topic_id;
+      auto& responses = response.responses.emplace_back();
+      responses.topic_id = topic.topic_id;
       for (const auto& wanted : topic.partitions) {
-        auto& answer = answers.partitions.emplace_back();
-        answer.partition_index = wanted.partition;
+        auto& reply = responses.partitions.emplace_back();
+        reply.partition_index = wanted.partition;
         const auto found = replicas(id).partition(topic.topic_id, wanted.partition);
         if (!found) {
-          answer.error_code = found.error().code;
+          reply.error_code = found.error().code;
           worth_it = true;
           continue;
         }
@@ -341,9 +341,9 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
           Outcome<PartitionRead> read = epoch
                                             ? (*found)->read(wanted.fetch_offset, max_bytes, true, from, OnDamage::refuse, reader)
                                             : Outcome<PartitionRead>(epoch.error());
-          if (read) answer.aborted_transactions = read->aborted;
-          if (read) answer.records = std::move(read->records);
-          if (!read) answer.error_code = read.error().code;
+          if (read) reply.aborted_transactions = read->aborted;
+          if (read) reply.records = std::move(read->records);
+          if (!read) reply.error_code = read.error().code;
           worth_it = true;
           continue;
         }
@@ -354,15 +354,15 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
         fetch.last_fetched_epoch = wanted.last_fetched_epoch;
         fetch.max_bytes = static_cast<std::size_t>(wanted.partition_max_bytes);
         ReplicaRead read = (*found)->read_for_replica(fetch);
-        answer.error_code = read.error_code;
-        answer.high_watermark = read.high_watermark;
-        answer.log_start_offset = read.log_start_offset;
-        if (read.diverging) answer.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
+        reply.error_code = read.error_code;
+        reply.high_watermark = read.high_watermark;
+        reply.log_start_offset = read.log_start_offset;
+        if (read.diverging) reply.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
         const bool new_bounds = (*found)->has_new_bounds_for(request.replica_state.replica_id);
         worth_it = worth_it || new_bounds || read.error_code != ErrorCode::none || read.diverging || !read.records.empty();
         if (read.error_code == ErrorCode::none && !read.diverging)
           (*found)->note_bounds_sent(request.replica_state.replica_id, read.high_watermark, read.log_start_offset);
-        answer.records = std::move(read.records);
+        reply.records = std::move(read.records);
         if (watched.size() < 1000) {
           (*found)->watchers().add(news, Reader::follower);
           watched.push_back(*found);
@@ -381,8 +381,8 @@ Result<protocol::AlterPartitionResponse> ReplicaCluster::alter(BrokerId id, cons
   ++alter_requests;
   protocol::AlterPartitionResponse response;
   for (const auto& topic : request.topics) {
-    auto& answers = response.topics.emplace_back();
-    answers.topic_id = topic.topic_id;
+    auto& responses = response.topics.emplace_back();
+    responses.topic_id = topic.topic_id;
     for (const auto& wanted : topic.partitions) {
       controller::AlterPartition change;
       change.leader = request.broker_id;
@@ -391,18 +391,18 @@ Result<protocol::AlterPartitionResponse> ReplicaCluster::alter(BrokerId id, cons
       change.leader_epoch = wanted.leader_epoch;
       change.partition_epoch = wanted.partition_epoch;
       for (const auto& member : wanted.new_isr_with_epochs) change.isr.push_back({member.broker_id, member.broker_epoch});
-      auto& answer = answers.partitions.emplace_back();
-      answer.partition_index = wanted.partition_index;
+      auto& reply = responses.partitions.emplace_back();
+      reply.partition_index = wanted.partition_index;
       const Outcome<metadata::PartitionRecord> decided = controller_.alter_partition(change);
       if (!decided) {
-        answer.error_code = decided.error().code;
+        reply.error_code = decided.error().code;
         continue;
       }
-      answer.leader_id = decided->leader;
-      answer.leader_epoch = decided->leader_epoch;
-      answer.isr = decided->isr;
-      answer.partition_epoch = decided->partition_epoch;
-      answer.min_insync_replicas = controller_.min_insync_replicas(decided->topic_id);
+      reply.leader_id = decided->leader;
+      reply.leader_epoch = decided->leader_epoch;
+      reply.isr = decided->isr;
+      reply.partition_epoch = decided->partition_epoch;
+      reply.min_insync_replicas = controller_.min_insync_replicas(decided->topic_id);
     }
   }
   commit();

@@ -94,7 +94,7 @@ class ReplicaCluster {
   std::map<BrokerId, std::size_t> fetches_from;
   std::map<BrokerId, std::size_t> fetched_bytes_by;
   /// This many of the next AlterPartition responses are lost after the controller has decided.
-  int lose_answers = 0;
+  int lose_responses = 0;
 
   // --- clients ---
   /// Runs on the broker's node, in a fiber of its own.

@@ -66,7 +66,7 @@ TEST_CASE("replicas: below the minimum nothing is accepted with acks=all, and wh
 TEST_CASE("replicas: a lost response of AlterPartition is asked for again, and the ISR ends up right") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
-  cluster.lose_answers = 2;
+  cluster.lose_responses = 2;
   cluster.cut_link(1, 2);
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   CHECK(cluster.at(name).isr == std::vector<BrokerId>{1});

@@ -146,26 +146,26 @@ TEST_CASE("topics: a deletion is not over before the followers have carried it o
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   for (const char* value : {"a", "b", "c"}) CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
   cluster.cut_link(1, 2);
-  std::vector<ErrorCode> answers;
+  std::vector<ErrorCode> responses;
   const auto remove = [&](std::int64_t offset, Duration timeout) {
     cluster.on(1, [&, offset, timeout] {
       Partition& leader = *cluster.partition(1, name);
       const Deletion deletion = leader.delete_records_before(offset).value();
       const Outcome<std::int64_t> low = leader.wait_deleted(deletion, after(cluster.world().now(), timeout));
-      answers.push_back(low ? ErrorCode::none : low.error().code);
+      responses.push_back(low ? ErrorCode::none : low.error().code);
       if (low) CHECK(*low == offset);
     });
   };
   remove(1, 1s);
-  REQUIRE(cluster.run_until([&] { return answers.size() == 1; }));
-  CHECK(answers.back() == ErrorCode::request_timed_out);
+  REQUIRE(cluster.run_until([&] { return responses.size() == 1; }));
+  CHECK(responses.back() == ErrorCode::request_timed_out);
   CHECK(cluster.partition(1, name)->log_start_offset() == 1);
   CHECK(cluster.partition(2, name)->log_start_offset() == 0);
   cluster.cut_link(1, 2, false);
   const Time asked = cluster.world().now();
   remove(2, 20s);
-  REQUIRE(cluster.run_until([&] { return answers.size() == 2; }));
-  CHECK(answers.back() == ErrorCode::none);
+  REQUIRE(cluster.run_until([&] { return responses.size() == 2; }));
+  CHECK(responses.back() == ErrorCode::none);
   CHECK(cluster.world().now() - asked < 2s);
   cluster.world().crash(cluster.node(1));
   REQUIRE(cluster.run_until([&] { return cluster.at(name).leader == 2 && cluster.partition(2, name)->leads(); }));

@@ -92,7 +92,7 @@ void Cluster::step() {
     network_.push_back(News{id, truth_});
   } else if (dice < 92) {
     if (replica.leader) act(id, replica.leader->tick(now_));
-    lose_answer(id);
+    lose_response(id);
   } else if (dice < 93) {
     if (replica.up && replica.leader) delete_records(replica);
   } else if (dice < 94) {
@@ -168,10 +168,10 @@ void Cluster::receive(const Fetch& fetch) {
   } else if (verdict.kind == FetchCheck::Kind::out_of_range) {
     out.response.kind = FetchResult::Kind::out_of_range;
   } else {
-    const bool failed = calm_ ? fetch.from == unreadable_for_ : random_.chance({1, 20});
+    const bool failed = fault_free_ ? fetch.from == unreadable_for_ : random_.chance({1, 20});
     out.response.kind = failed ? FetchResult::Kind::other_error : FetchResult::Kind::records;
     const std::int64_t count = random_.between(0, 4);
-    const std::int64_t upto = std::min(replica.end(), fetch.position.fetch_offset + count + (calm_ ? 1 : 0));
+    const std::int64_t upto = std::min(replica.end(), fetch.position.fetch_offset + count + (fault_free_ ? 1 : 0));
     if (!failed) out.entries.assign(replica.log.begin() + fetch.position.fetch_offset, replica.log.begin() + upto);
     act(fetch.to, leader.fetched(fetch.follower, failed ? ReadOutcome::failed : ReadOutcome::done, log_of(replica), now_));
   }
@@ -181,7 +181,7 @@ void Cluster::receive(const Fetch& fetch) {
 void Cluster::receive(const Fetched& fetched) {
   Replica& replica = at(fetched.to);
   if (!replica.up || !replica.follower || fetched.broker_epoch != replica.broker_epoch) return;
-  follow_step(replica, replica.follower->judge(fetched.asked, fetched.response, replica.follower_log()), &fetched);
+  follow_step(replica, replica.follower->check(fetched.asked, fetched.response, replica.follower_log()), &fetched);
 }
 
 void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetched* fetched) {
@@ -219,11 +219,11 @@ void Cluster::receive(const Alter& request) {
   network_.push_back(Altered{request.from, request.broker_epoch, request.proposal.leader_epoch, alter(request)});
 }
 
-void Cluster::receive(const Altered& answer) {
-  Replica& replica = at(answer.to);
-  if (!replica.up || !replica.leader || answer.broker_epoch != replica.broker_epoch) return;
-  if (answer.leader_epoch != replica.leader->leader_epoch()) return;
-  act(answer.to, replica.leader->answered(answer.response, now_));
+void Cluster::receive(const Altered& response) {
+  Replica& replica = at(response.to);
+  if (!replica.up || !replica.leader || response.broker_epoch != replica.broker_epoch) return;
+  if (response.leader_epoch != replica.leader->leader_epoch()) return;
+  act(response.to, replica.leader->on_response(response.response, now_));
 }
 
 void Cluster::receive(const News& news) {
@@ -275,12 +275,12 @@ void Cluster::begin_following(BrokerId id) {
 }
 
 // A connection breaks, which counts as a response that tells nothing. The request may be processed all the same, later.
-void Cluster::lose_answer(BrokerId id) {
+void Cluster::lose_response(BrokerId id) {
   Replica& replica = at(id);
   if (!replica.leader || !replica.leader->isr().in_flight()) return;
-  IsrResponse answer;
-  answer.number = *replica.leader->isr().in_flight();
-  act(id, replica.leader->answered(answer, now_));
+  IsrResponse response;
+  response.number = *replica.leader->isr().in_flight();
+  act(id, replica.leader->on_response(response, now_));
 }
 
 void Cluster::act(BrokerId id, const LeaderEffects& effects) {
@@ -323,7 +323,7 @@ void Cluster::restart(BrokerId id) {
 }
 
 void Cluster::heal() {
-  calm_ = true;
+  fault_free_ = true;
   // One fault stays: the records that one of the followers needs cannot be read. The others must do without it.
   if (random_.chance({1, 4})) unreadable_for_ = random_broker();
   for (BrokerId id = 0; id < options_.replicas; ++id) {
@@ -344,7 +344,7 @@ void Cluster::heal() {
       Replica& replica = at(id);
       if (!replica.leader) continue;
       act(id, replica.leader->tick(now_));
-      if (round % 4 == 3) lose_answer(id);
+      if (round % 4 == 3) lose_response(id);
     }
   }
 }
@@ -353,8 +353,8 @@ void Cluster::heal() {
 
 void Cluster::acknowledge(std::int64_t offset, const Entry& entry) {
   if (entry.epoch < unclean_epoch_) return;
-  const auto [place, fresh] = acknowledged_.emplace(offset, entry);
-  if (!fresh && place->second != entry) fail("two records acknowledged at offset " + std::to_string(place->first));
+  const auto [iterator, fresh] = acknowledged_.emplace(offset, entry);
+  if (!fresh && iterator->second != entry) fail("two records acknowledged at offset " + std::to_string(iterator->first));
 }
 
 void Cluster::elected_uncleanly(const Replica& leader) {

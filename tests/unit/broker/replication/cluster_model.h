@@ -147,13 +147,13 @@ class Cluster {
   void receive(const Fetch& fetch);
   void receive(const Fetched& fetched);
   void receive(const Alter& request);
-  void receive(const Altered& answer);
+  void receive(const Altered& response);
   void receive(const News& news);
   void follow_step(Replica& replica, const FollowerStep& step, const Fetched* fetched);
   void begin_leading(BrokerId id);
   void begin_following(BrokerId id);
   void act(BrokerId id, const LeaderEffects& effects);
-  void lose_answer(BrokerId id);
+  void lose_response(BrokerId id);
   void crash(BrokerId id);
   void restart(BrokerId id);
   void heal();
@@ -171,7 +171,7 @@ class Cluster {
   const Options options_;
   RandomStream random_;
   Time now_{};
-  bool calm_ = false;  // the world has healed
+  bool fault_free_ = false;  // the world has healed
   BrokerId unreadable_for_ = no_broker;
   std::vector<Replica> replicas_;
   std::deque<Message> network_;

@@ -18,10 +18,10 @@ EpochCache cache_of(std::initializer_list<EpochStart> entries) {
 }
 
 FetchResult diverging(std::int32_t epoch, std::int64_t end) {
-  FetchResult answer;
-  answer.kind = FetchResult::Kind::diverging;
-  answer.diverging = {epoch, end};
-  return answer;
+  FetchResult response;
+  response.kind = FetchResult::Kind::diverging;
+  response.diverging = {epoch, end};
+  return response;
 }
 
 }  // namespace
@@ -64,11 +64,11 @@ TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but
   CHECK(notes_epoch_after_cut(empty));
   CHECK_FALSE(notes_epoch_after_cut({0, 0, epochs}));
   CHECK_FALSE(notes_epoch_after_cut({20, 30, epochs}));
-  FetchResult answer;
-  answer.kind = FetchResult::Kind::records;
-  answer.log_start = 20;
+  FetchResult response;
+  response.kind = FetchResult::Kind::records;
+  response.log_start = 20;
   // A crash came before the note: nothing tells what its first thirty offsets stood for.
-  const FollowerStep anew = Follower(8, 0).judge({8, 30, -1}, answer, empty);
+  const FollowerStep anew = Follower(8, 0).check({8, 30, -1}, response, empty);
   REQUIRE(std::holds_alternative<StartOver>(anew));
   CHECK(std::get<StartOver>(anew).offset == 20);
   epochs.assign(7, 30);
@@ -85,16 +85,16 @@ TEST_CASE("follower: a response counts only for the epoch and the offset that we
   Follower follower(3, 4);
   const FetchPosition asked = follower.position(log);
   CHECK(asked == FetchPosition{3, 5, 1});
-  FetchResult answer;
-  answer.kind = FetchResult::Kind::records;
-  CHECK(std::holds_alternative<AppendRecords>(follower.judge(asked, answer, log)));
-  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, answer, log)));
-  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({3, 4, 1}, answer, log)));
-  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, diverging(1, 2), log)));
-  answer.kind = FetchResult::Kind::fenced_leader_epoch;
-  CHECK(std::holds_alternative<IgnoreResponse>(follower.judge({2, 5, 1}, answer, log)));
+  FetchResult response;
+  response.kind = FetchResult::Kind::records;
+  CHECK(std::holds_alternative<AppendRecords>(follower.check(asked, response, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.check({2, 5, 1}, response, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.check({3, 4, 1}, response, log)));
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.check({2, 5, 1}, diverging(1, 2), log)));
+  response.kind = FetchResult::Kind::fenced_leader_epoch;
+  CHECK(std::holds_alternative<IgnoreResponse>(follower.check({2, 5, 1}, response, log)));
   CHECK_FALSE(follower.awaits_metadata());
-  CHECK(std::holds_alternative<AwaitMetadata>(follower.judge(asked, answer, log)));
+  CHECK(std::holds_alternative<AwaitMetadata>(follower.check(asked, response, log)));
   CHECK(follower.awaits_metadata());
 }
 
@@ -107,7 +107,7 @@ TEST_CASE("follower: one of which everything was deleted is compared with its le
   // The leader was elected uncleanly with a log that ended at 95, and has gone on to 105.
   const FetchCheck found = check_fetch(asked.fetch_offset, asked.last_fetched_epoch, cache_of({{5, 0}, {9, 95}}), 0, 105);
   REQUIRE(found.kind == FetchCheck::Kind::diverging);
-  const FollowerStep step = follower.judge(asked, diverging(found.diverging.epoch, found.diverging.end_offset), emptied);
+  const FollowerStep step = follower.check(asked, diverging(found.diverging.epoch, found.diverging.end_offset), emptied);
   CHECK(std::get<StartOver>(step).offset == 95);
   // There never was anything in this one, which has led without a record.
   const EpochCache entered = cache_of({{3, 0}});
@@ -129,15 +129,15 @@ TEST_CASE("follower: out of range, it starts over only if the leader has deleted
   const FollowerLog log{2, 5, epochs};
   Follower follower(3, 4);
   const FetchPosition asked = follower.position(log);
-  FetchResult answer;
-  answer.kind = FetchResult::Kind::out_of_range;
-  answer.log_start = 9;
-  CHECK(std::get<StartOver>(follower.judge(asked, answer, log)).offset == 9);
-  answer.log_start = 0;
-  CHECK(std::holds_alternative<FetchAgain>(follower.judge(asked, answer, log)));
+  FetchResult response;
+  response.kind = FetchResult::Kind::out_of_range;
+  response.log_start = 9;
+  CHECK(std::get<StartOver>(follower.check(asked, response, log)).offset == 9);
+  response.log_start = 0;
+  CHECK(std::holds_alternative<FetchAgain>(follower.check(asked, response, log)));
   // Nothing of its log can stay: cutting below its own start is starting over.
-  CHECK(std::get<StartOver>(follower.judge(asked, diverging(1, 1), log)).offset == 1);
-  CHECK(std::get<TruncateLog>(follower.judge(asked, diverging(1, 3), log)).offset == 3);
+  CHECK(std::get<StartOver>(follower.check(asked, diverging(1, 1), log)).offset == 1);
+  CHECK(std::get<TruncateLog>(follower.check(asked, diverging(1, 3), log)).offset == 3);
 }
 
 TEST_CASE("follower: where the leader starts inside a batch, one that parted from it before that starts over") {
@@ -147,22 +147,22 @@ TEST_CASE("follower: where the leader starts inside a batch, one that parted fro
   // Epoch 3 began at 48, but the leader has deleted up to 50, and says that epoch 0 ends there.
   FetchResult parted = diverging(0, 50);
   parted.log_start = 50;
-  CHECK(std::get<StartOver>(follower.judge(follower.position(longer), parted, longer)).offset == 50);
+  CHECK(std::get<StartOver>(follower.check(follower.position(longer), parted, longer)).offset == 50);
   // Nothing was deleted that the follower has: it is cut.
   const FollowerLog trimmed{50, 54, epochs};
-  CHECK(std::get<TruncateLog>(follower.judge(follower.position(trimmed), parted, trimmed)).offset == 50);
+  CHECK(std::get<TruncateLog>(follower.check(follower.position(trimmed), parted, trimmed)).offset == 50);
 
   const FollowerLog shorter{0, 50, epochs};
   FetchResult inside;
   inside.kind = FetchResult::Kind::records;
   inside.log_start = 50;
   inside.first_offset = 48;
-  CHECK(std::get<StartOver>(follower.judge(follower.position(shorter), inside, shorter)).offset == 50);
+  CHECK(std::get<StartOver>(follower.check(follower.position(shorter), inside, shorter)).offset == 50);
   inside.first_offset = 50;
-  CHECK(std::holds_alternative<AppendRecords>(follower.judge(follower.position(shorter), inside, shorter)));
+  CHECK(std::holds_alternative<AppendRecords>(follower.check(follower.position(shorter), inside, shorter)));
   const FollowerLog empty{50, 50, epochs};
   inside.first_offset = 48;
-  CHECK(std::holds_alternative<AppendRecords>(follower.judge(follower.position(empty), inside, empty)));
+  CHECK(std::holds_alternative<AppendRecords>(follower.check(follower.position(empty), inside, empty)));
 }
 
 TEST_CASE("read replica: a consumer stays with a leader in its rack, else reads from the most complete replica there (KIP-392)") {

@@ -28,9 +28,9 @@ struct Fixture {
     leader.check_invariants();
     return effects;
   }
-  LeaderEffects answer(IsrResponse::Kind kind, std::int32_t partition_epoch = 0, BrokerIds isr = {},
+  LeaderEffects respond(IsrResponse::Kind kind, std::int32_t partition_epoch = 0, BrokerIds isr = {},
                        std::int32_t decided_by = 0) {
-    return leader.answered({leader.isr().in_flight().value_or(0), kind, 7, partition_epoch, std::move(isr), decided_by}, now);
+    return leader.on_response({leader.isr().in_flight().value_or(0), kind, 7, partition_epoch, std::move(isr), decided_by}, now);
   }
   LeaderEffects learn(const PartitionState& state) { return leader.learned(state, min_insync_replicas, now); }
 
@@ -88,7 +88,7 @@ TEST_CASE("watermark: a follower that is caught up and may join holds it back, a
   CHECK(f.leader.high_watermark() == 5);
   f.brokers[3].fenced = true;
   f.learn(f.leader.isr().committed());
-  f.answer(IsrResponse::Kind::ineligible_replica);
+  f.respond(IsrResponse::Kind::ineligible_replica);
   CHECK(f.leader.high_watermark() == 9);
 }
 
@@ -150,7 +150,7 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   CHECK(members(joined.propose) == BrokerIds{1, 2, 3});
   CHECK(joined.propose->isr.back() == IsrMember{3, 13});
   CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
-  f.answer(IsrResponse::Kind::accepted, 21, {1, 2, 3});
+  f.respond(IsrResponse::Kind::accepted, 21, {1, 2, 3});
 
   f.log = {0, 9, 9};
   f.leader.log_moved(f.log, f.now);
@@ -158,7 +158,7 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   f.fetch(2, 9);
   CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
   CHECK(f.leader.high_watermark() == 5);
-  f.answer(IsrResponse::Kind::accepted, 22, {1, 2});
+  f.respond(IsrResponse::Kind::accepted, 22, {1, 2});
   CHECK(f.leader.high_watermark() == 9);
 }
 
@@ -254,11 +254,11 @@ TEST_CASE("ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused o
   Fixture f(1, {1, 2});
   f.fetch(3, 5);
   SECTION("ineligible") {
-    f.answer(IsrResponse::Kind::ineligible_replica);
+    f.respond(IsrResponse::Kind::ineligible_replica);
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2});
   }
   SECTION("refused") {
-    CHECK_FALSE(f.answer(IsrResponse::Kind::refused).propose.has_value());
+    CHECK_FALSE(f.respond(IsrResponse::Kind::refused).propose.has_value());
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
     CHECK_FALSE(f.fetch(3, 5).propose.has_value());
     f.learn({1, 7, 21, {1, 2, 3}, {1, 2}});
@@ -266,35 +266,35 @@ TEST_CASE("ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused o
     CHECK(f.leader.isr().in_flight().has_value());
   }
   SECTION("an acceptance of an earlier partition epoch, or in another leader epoch, changes nothing") {
-    f.answer(IsrResponse::Kind::accepted, 19, {1});
+    f.respond(IsrResponse::Kind::accepted, 19, {1});
     CHECK(f.leader.isr().committed().isr == BrokerIds{1, 2});
     CHECK(f.leader.isr().committed().partition_epoch == 20);
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
   }
   SECTION("lost, sent again, ineligible: a copy may still be accepted, so that a further change is asked for") {
-    const LeaderEffects again = f.answer(IsrResponse::Kind::retriable);
+    const LeaderEffects again = f.respond(IsrResponse::Kind::retriable);
     CHECK(members(again.propose) == BrokerIds{1, 2, 3});
     f.brokers[3].fenced = true;
-    f.answer(IsrResponse::Kind::ineligible_replica);
+    f.respond(IsrResponse::Kind::ineligible_replica);
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
     CHECK(members(f.leader.tick(f.now).propose) == BrokerIds{1, 2});
-    f.answer(IsrResponse::Kind::accepted, 21, {1, 2});
+    f.respond(IsrResponse::Kind::accepted, 21, {1, 2});
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2});
   }
   SECTION("ineligible, after the way to the controller has sent it twice: the same") {
-    IsrResponse answer;
-    answer.number = *f.leader.isr().in_flight();
-    answer.kind = IsrResponse::Kind::ineligible_replica;
-    answer.repeated = true;
+    IsrResponse response;
+    response.number = *f.leader.isr().in_flight();
+    response.kind = IsrResponse::Kind::ineligible_replica;
+    response.repeated = true;
     f.brokers[3].fenced = true;
-    f.leader.answered(answer, f.now);
+    f.leader.on_response(response, f.now);
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
     CHECK(members(f.leader.tick(f.now).propose) == BrokerIds{1, 2});
   }
   SECTION("overtaken by metadata: the response ends the request all the same (KAFKA-12751)") {
     f.learn({1, 7, 21, {1, 2, 3}, {1, 2, 3}});
     CHECK(f.leader.isr().in_flight().has_value());
-    f.answer(IsrResponse::Kind::accepted, 21, {1, 2, 3});
+    f.respond(IsrResponse::Kind::accepted, 21, {1, 2, 3});
     CHECK(f.leader.isr().may_propose());
   }
 }
@@ -327,7 +327,7 @@ TEST_CASE("acks=all: the minimum that the controller has decided by holds until 
   f.fetch(2, 6);
   f.now += lag + 1s;
   CHECK(members(f.fetch(2, 6).propose) == BrokerIds{1, 2});  // 3 never came
-  f.answer(IsrResponse::Kind::accepted, 24, {1, 2}, 3);
+  f.respond(IsrResponse::Kind::accepted, 24, {1, 2}, 3);
   CHECK_FALSE(f.leader.enough_replicas());
   // The first of two raises arrives; the second is what the decision was made by.
   f.min_insync_replicas = 2;
@@ -350,7 +350,7 @@ TEST_CASE("acks=all: a response that comes after the metadata of its decision sa
   f.min_insync_replicas = 1;
   f.learn({1, 7, 22, {1, 2, 3}, {1}});
   CHECK(f.leader.enough_replicas());
-  f.answer(IsrResponse::Kind::accepted, 21, {1, 2}, 2);
+  f.respond(IsrResponse::Kind::accepted, 21, {1, 2}, 2);
   CHECK(f.leader.enough_replicas());
 }
 
@@ -373,7 +373,7 @@ TEST_CASE("isr: a follower that cannot write leaves as soon as it lacks a record
   f.fetch(2, 9);
   CHECK(members(f.leader.cannot_write(3, f.now).propose) == BrokerIds{1, 2});
   CHECK(f.leader.high_watermark() == 5);  // until the controller has agreed
-  f.answer(IsrResponse::Kind::accepted, 21, {1, 2});
+  f.respond(IsrResponse::Kind::accepted, 21, {1, 2});
   CHECK(f.leader.high_watermark() == 9);
 
   CHECK_FALSE(f.fetch(3, 5).propose);

@@ -10,36 +10,36 @@ TEST_CASE("markers: stale ones are refused, and a copy does not end the next tra
   entry.epoch = 5;
   entry.last_marker = {3, 40};
   entry.transaction_start = 100;
-  const auto judged = [&](std::int16_t epoch, bool bumps, MarkerSource source) {
-    return judge_marker({1, epoch, true, bumps, source}, &entry);
+  const auto checked = [&](std::int16_t epoch, bool bumps, MarkerSource source) {
+    return check_marker({1, epoch, true, bumps, source}, &entry);
   };
-  CHECK(judged(4, false, {3, 41}) == MarkerVerdict::invalid_producer_epoch);
-  CHECK(judged(6, true, {2, -1}) == MarkerVerdict::coordinator_fenced);
-  CHECK(judged(6, true, {3, -1}) == MarkerVerdict::append);
-  CHECK(judged(5, true, {3, -1}) == MarkerVerdict::invalid_producer_epoch);
-  CHECK(judged(5, false, {3, 40}) == MarkerVerdict::needless);
-  CHECK(judged(5, false, {3, 41}) == MarkerVerdict::append);
+  CHECK(checked(4, false, {3, 41}) == MarkerVerdict::invalid_producer_epoch);
+  CHECK(checked(6, true, {2, -1}) == MarkerVerdict::coordinator_fenced);
+  CHECK(checked(6, true, {3, -1}) == MarkerVerdict::append);
+  CHECK(checked(5, true, {3, -1}) == MarkerVerdict::invalid_producer_epoch);
+  CHECK(checked(5, false, {3, 40}) == MarkerVerdict::needless);
+  CHECK(checked(5, false, {3, 41}) == MarkerVerdict::append);
   entry.transaction_start.reset();
-  CHECK(judged(5, true, {3, -1}) == MarkerVerdict::needless);
-  CHECK(judged(5, false, {4, 40}) == MarkerVerdict::append);  // it fences the coordinator before
+  CHECK(checked(5, true, {3, -1}) == MarkerVerdict::needless);
+  CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // it fences the coordinator before
 }
 
 TEST_CASE("markers: an operator can end an open transaction, but neither fence a producer nor make one up") {
   Marker marker{.producer_id = 1, .epoch = 5, .by_operator = true};
-  CHECK(judge_marker(marker, nullptr) == MarkerVerdict::needless);
+  CHECK(check_marker(marker, nullptr) == MarkerVerdict::needless);
   ProducerEntry entry;
   entry.epoch = 5;
-  CHECK(judge_marker(marker, &entry) == MarkerVerdict::needless);
+  CHECK(check_marker(marker, &entry) == MarkerVerdict::needless);
   entry.transaction_start = 100;
-  CHECK(judge_marker(marker, &entry) == MarkerVerdict::append);
+  CHECK(check_marker(marker, &entry) == MarkerVerdict::append);
   marker.epoch = 6;
-  CHECK(judge_marker(marker, &entry) == MarkerVerdict::invalid_producer_epoch);
+  CHECK(check_marker(marker, &entry) == MarkerVerdict::invalid_producer_epoch);
 }
 
 TEST_CASE("markers: until its marker a producer writes only transactional batches") {
   ProducerStates states;
   states.appended({.producer_id = 1, .epoch = 0, .first_sequence = 0, .last_sequence = 0, .transactional = true}, {});
-  const ProducerVerdict verdict = states.judge({.producer_id = 1, .epoch = 0, .first_sequence = 1, .last_sequence = 1});
+  const ProducerVerdict verdict = states.check({.producer_id = 1, .epoch = 0, .first_sequence = 1, .last_sequence = 1});
   CHECK(std::get<ProducerError>(verdict) == ProducerError::transaction_open);
 }
 

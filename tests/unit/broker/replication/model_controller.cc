@@ -80,28 +80,28 @@ void Cluster::unfence(BrokerId id) {
 IsrResponse Cluster::alter(const Alter& request) {
   PartitionState& partition = truth_.partition;
   const IsrProposal& proposal = request.proposal;
-  IsrResponse answer;
-  answer.number = proposal.number;
-  answer.kind = IsrResponse::Kind::refused;
+  IsrResponse response;
+  response.number = proposal.number;
+  response.kind = IsrResponse::Kind::refused;
   const bool stale = request.broker_epoch != truth_.brokers[request.from].epoch;
-  if (stale || proposal.leader_epoch != partition.leader_epoch || partition.leader != request.from) return answer;
-  if (proposal.partition_epoch != partition.partition_epoch) return answer;
+  if (stale || proposal.leader_epoch != partition.leader_epoch || partition.leader != request.from) return response;
+  if (proposal.partition_epoch != partition.partition_epoch) return response;
   for (const IsrMember& member : proposal.isr) {
     const BrokerStatus& broker = truth_.brokers[member.broker];
     if (broker.fenced || broker.epoch != member.broker_epoch) {
-      answer.kind = IsrResponse::Kind::ineligible_replica;
-      return answer;
+      response.kind = IsrResponse::Kind::ineligible_replica;
+      return response;
     }
   }
   partition.isr.clear();
   for (const IsrMember& member : proposal.isr) partition.isr.push_back(member.broker);
   ++partition.partition_epoch;
   publish();
-  answer.kind = IsrResponse::Kind::accepted;
-  answer.leader_epoch = partition.leader_epoch;
-  answer.partition_epoch = partition.partition_epoch;
-  answer.isr = partition.isr;
-  return answer;
+  response.kind = IsrResponse::Kind::accepted;
+  response.leader_epoch = partition.leader_epoch;
+  response.partition_epoch = partition.partition_epoch;
+  response.isr = partition.isr;
+  return response;
 }
 
 }  // namespace faultline::replication::model

@@ -52,58 +52,58 @@ constexpr auto fenced = ProducerError::invalid_producer_epoch;
 }  // namespace
 
 TEST_CASE("producer: an unknown one may start anywhere (KIP-360)") {
-  CHECK(accepted(ProducerStates().judge(Log::batch(1, 0, 17))));
+  CHECK(accepted(ProducerStates().check(Log::batch(1, 0, 17))));
 }
 
 TEST_CASE("producer: a sequence goes on without a gap, and wraps after the greatest number") {
   Log log;
   log.append(Log::batch(1, 0, 0, 3), 3);
-  CHECK(accepted(log.states.judge(Log::batch(1, 0, 3))));
-  CHECK(refused(log.states.judge(Log::batch(1, 0, 4))) == out_of_order);
-  CHECK(refused(log.states.judge(Log::batch(1, 0, 2))) == out_of_order);
-  CHECK(accepted(log.states.judge(Log::batch(2, 0, 0))));
+  CHECK(accepted(log.states.check(Log::batch(1, 0, 3))));
+  CHECK(refused(log.states.check(Log::batch(1, 0, 4))) == out_of_order);
+  CHECK(refused(log.states.check(Log::batch(1, 0, 2))) == out_of_order);
+  CHECK(accepted(log.states.check(Log::batch(2, 0, 0))));
 
   log.append(Log::batch(3, 0, sequence_max - 1, 4), 4);  // sequence_max - 1, sequence_max, 0, 1
-  CHECK(accepted(log.states.judge(Log::batch(3, 0, 2))));
-  CHECK(std::holds_alternative<DuplicateBatch>(log.states.judge(Log::batch(3, 0, sequence_max - 1, 4))));
+  CHECK(accepted(log.states.check(Log::batch(3, 0, 2))));
+  CHECK(std::holds_alternative<DuplicateBatch>(log.states.check(Log::batch(3, 0, sequence_max - 1, 4))));
   log.append(Log::batch(4, 0, sequence_max));
-  CHECK(accepted(log.states.judge(Log::batch(4, 0, 0))));
+  CHECK(accepted(log.states.check(Log::batch(4, 0, 0))));
 }
 
 TEST_CASE("producer: the last five batches are recognised, and acknowledged with their own offsets") {
   Log log;
   for (std::int32_t i = 0; i < 7; ++i) log.append(Log::batch(1, 2, 10 * i, 10), 10);
   for (std::int32_t i = 2; i < 7; ++i) {
-    const ProducerVerdict verdict = log.states.judge(Log::batch(1, 2, 10 * i, 10));
+    const ProducerVerdict verdict = log.states.check(Log::batch(1, 2, 10 * i, 10));
     REQUIRE(std::holds_alternative<DuplicateBatch>(verdict));
     CHECK(std::get<DuplicateBatch>(verdict).original.base_offset == 10 * i);
     CHECK(std::get<DuplicateBatch>(verdict).original.last_offset == 10 * i + 9);
   }
-  CHECK(refused(log.states.judge(Log::batch(1, 2, 10, 10))) == out_of_order);
-  CHECK(refused(log.states.judge(Log::batch(1, 2, 60, 5))) == out_of_order);  // the same start, another length
+  CHECK(refused(log.states.check(Log::batch(1, 2, 10, 10))) == out_of_order);
+  CHECK(refused(log.states.check(Log::batch(1, 2, 60, 5))) == out_of_order);  // the same start, another length
   const ArmedBugs armed({&bugs::redpanda_3039});
-  CHECK(refused(log.states.judge(Log::batch(1, 2, 60, 10))) == out_of_order);
+  CHECK(refused(log.states.check(Log::batch(1, 2, 60, 10))) == out_of_order);
 }
 
 TEST_CASE("producer: an older epoch is fenced, a newer one starts at zero") {
   Log log;
   log.append(Log::batch(1, 5, 0));
-  CHECK(refused(log.states.judge(Log::batch(1, 4, 1))) == fenced);
-  CHECK(refused(log.states.judge(Log::batch(1, 4, 0))) == fenced);
-  CHECK(refused(log.states.judge(Log::batch(1, 6, 1))) == out_of_order);
-  CHECK(accepted(log.states.judge(Log::batch(1, 6, 0))));
+  CHECK(refused(log.states.check(Log::batch(1, 4, 1))) == fenced);
+  CHECK(refused(log.states.check(Log::batch(1, 4, 0))) == fenced);
+  CHECK(refused(log.states.check(Log::batch(1, 6, 1))) == out_of_order);
+  CHECK(accepted(log.states.check(Log::batch(1, 6, 0))));
   log.append(Log::batch(1, 6, 0));
-  CHECK(refused(log.states.judge(Log::batch(1, 5, 0))) == fenced);
+  CHECK(refused(log.states.check(Log::batch(1, 5, 0))) == fenced);
 }
 
 TEST_CASE("producer: what follows only a marker of its epoch starts at zero; a marker of the same epoch changes no sequence") {
   Log log;
   log.append(Log::batch(1, 5, 0));
   log.append(Log::marker(1, 5));
-  CHECK(accepted(log.states.judge(Log::batch(1, 5, 1))));
+  CHECK(accepted(log.states.check(Log::batch(1, 5, 1))));
   log.append(Log::marker(1, 6));
-  CHECK(refused(log.states.judge(Log::batch(1, 6, 1))) == out_of_order);
-  CHECK(accepted(log.states.judge(Log::batch(1, 6, 0))));
+  CHECK(refused(log.states.check(Log::batch(1, 6, 1))) == out_of_order);
+  CHECK(accepted(log.states.check(Log::batch(1, 6, 0))));
 }
 
 TEST_CASE("producer: idle ones expire, but not with an open transaction") {

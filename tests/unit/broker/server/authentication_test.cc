@@ -17,8 +17,8 @@ void send_frame(Stream& stream, Bytes body) {
 
 /// Whether a controller treats the other end of this connection as a member.
 bool counts_as_member(RawClient& client) {
-  const auto answer = client.try_call(protocol::BrokerHeartbeatRequest{}, 0);
-  return answer && answer->error_code != ErrorCode::cluster_authorization_failed;
+  const auto response = client.try_call(protocol::BrokerHeartbeatRequest{}, 0);
+  return response && response->error_code != ErrorCode::cluster_authorization_failed;
 }
 
 struct Handshake {

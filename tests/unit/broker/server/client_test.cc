@@ -42,7 +42,7 @@ TEST_CASE("client: what the producer was told is stored is what the consumer rea
       config.cluster = cluster;
       client::Consumer consumer(env, config);
       consumer.assign({{"t", 0}});
-      consumer.seek({"t", 0}, client::Place::earliest());
+      consumer.seek({"t", 0}, client::Position::earliest());
       for (int quiet = 0; quiet < 3;) {
         const auto polled = consumer.poll(1s);
         REQUIRE(polled.has_value());

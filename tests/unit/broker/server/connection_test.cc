@@ -24,7 +24,7 @@ std::vector<std::uint8_t> bare_request(std::int16_t key, std::int16_t version) {
   return bytes;
 }
 
-bool answers(RawClient& client) { return client.call(protocol::ApiVersionsRequest{}, 0).error_code == ErrorCode::none; }
+bool responds(RawClient& client) { return client.call(protocol::ApiVersionsRequest{}, 0).error_code == ErrorCode::none; }
 
 }  // namespace
 
@@ -41,7 +41,7 @@ TEST_CASE("connection: a request over the limit or of negative length ends it, a
       REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::none);
       client.end();
       RawClient other(env);
-      REQUIRE(answers(other));
+      REQUIRE(responds(other));
     });
   }
 }
@@ -56,10 +56,10 @@ TEST_CASE("connection: the largest request that is allowed is served") {
     store_be(request.data(), std::int32_t{2'000'000});
     request.resize(protocol::frame_length_bytes + 2'000'000);
     client.send_bytes(request);
-    const Result<Slice> answer = client.next_frame();  // The bytes after the ApiVersions request are ignored.
-    REQUIRE(answer.has_value());
+    const Result<Slice> response = client.next_frame();  // The bytes after the ApiVersions request are ignored.
+    REQUIRE(response.has_value());
     RawClient other(env);
-    REQUIRE(answers(other));
+    REQUIRE(responds(other));
   });
 }
 
@@ -71,10 +71,10 @@ TEST_CASE("connection: one without requests is closed after connections.max.idle
     RawClient client(env);
     const Time begin = env.clock.now();
     for (int i = 1; i <= 5; ++i) {
-      REQUIRE(answers(client));
+      REQUIRE(responds(client));
       REQUIRE(sleep_until(begin + i * 8s).has_value());
     }
-    REQUIRE(answers(client));
+    REQUIRE(responds(client));
     const Time last = env.clock.now();
     client.end();
     REQUIRE(env.clock.now() - last >= 9s);
@@ -115,11 +115,11 @@ TEST_CASE("connection: beyond max.connections new ones are closed at once, and t
       RawClient refused(env);
       refused.end();
     }
-    for (const auto& client : clients) REQUIRE(answers(*client));
+    for (const auto& client : clients) REQUIRE(responds(*client));
     clients.pop_back();
     REQUIRE(sleep_until(env.clock.now() + 1s).has_value());
     RawClient next(env);
-    REQUIRE(answers(next));
+    REQUIRE(responds(next));
   });
 }
 
@@ -130,10 +130,10 @@ TEST_CASE("connection: max.connections counts those that are there, however othe
   broker.as_client([&](Env& env) {
     const auto let_it_end = [&] { REQUIRE(sleep_until(env.clock.now() + 2s).has_value()); };
     RawClient stays(env);
-    REQUIRE(answers(stays));
+    REQUIRE(responds(stays));
     for (int round = 0; round < 5; ++round) {
       auto second = std::make_unique<RawClient>(env);
-      REQUIRE(answers(*second));
+      REQUIRE(responds(*second));
       REQUIRE(broker.server().connection_count() == 2);
       for (int i = 0; i < 3; ++i) RawClient(env).end();
       REQUIRE(broker.server().connection_count() == 2);
@@ -148,7 +148,7 @@ TEST_CASE("connection: max.connections counts those that are there, however othe
       let_it_end();
       REQUIRE(broker.server().connection_count() == 1);
     }
-    REQUIRE(answers(stays));
+    REQUIRE(responds(stays));
   });
 }
 
@@ -169,7 +169,7 @@ TEST_CASE("connection: the long poll of a client that has gone ends at once, and
       REQUIRE(sleep_until(env.clock.now() + 2s).has_value());
       REQUIRE(broker.server().connection_count() == 1);
       RawClient next(env);
-      REQUIRE(answers(next));
+      REQUIRE(responds(next));
     });
   }
 }
@@ -226,7 +226,7 @@ TEST_CASE("connection: what ApiVersions lists is served, and nothing else") {
       other.send_default(request);
       other.end();
     }
-    REQUIRE(answers(client));
+    REQUIRE(responds(client));
   });
 }
 

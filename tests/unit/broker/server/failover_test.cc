@@ -85,8 +85,8 @@ TEST_CASE("failover: a client that asks just after a kill is told the new leader
   cluster.world.run_for(2ms);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(other_than(lost)));
-    const protocol::MetadataResponse answer = metadata_of(any, {"t"});
-    for (const auto& partition : answer.topics.at(0).partitions) CHECK(partition.leader_id != lost);
+    const protocol::MetadataResponse response = metadata_of(any, {"t"});
+    for (const auto& partition : response.topics.at(0).partitions) CHECK(partition.leader_id != lost);
   });
 }
 

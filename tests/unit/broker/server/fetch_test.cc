@@ -71,9 +71,9 @@ TEST_CASE("fetch: partition_max_bytes and max_bytes end a response at a whole ba
     REQUIRE(values_of(two) == std::vector<std::string>{big('a'), big('b')});
     protocol::FetchRequest both = fetch_request("t", 0, 0, {.max_bytes = 4500});
     both.topics[0].partitions.push_back(at_offset(1, 0));
-    const auto answers = client.call(both, fetch_by_name).responses.at(0).partitions;
-    REQUIRE(values_of(answers.at(0).records).size() == 3);
-    REQUIRE(values_of(answers.at(1).records).size() == 1);
+    const auto responses = client.call(both, fetch_by_name).responses.at(0).partitions;
+    REQUIRE(values_of(responses.at(0).records).size() == 3);
+    REQUIRE(values_of(responses.at(1).records).size() == 1);
   });
 }
 
@@ -89,11 +89,11 @@ TEST_CASE("fetch: a first batch above all limits is returned, of the first parti
     protocol::FetchRequest request = fetch_request("t", 0, 0, small);
     request.topics[0].partitions.push_back(at_offset(1, 0, small));
     request.topics[0].partitions.push_back(at_offset(2, 0, small));
-    const auto answers = client.call(request, fetch_by_name).responses.at(0).partitions;
-    REQUIRE(answers.at(0).records.empty());
-    REQUIRE(values_of(answers.at(1).records).size() == 1);
-    REQUIRE(answers.at(2).records.empty());
-    REQUIRE(answers.at(2).high_watermark == 1);
+    const auto responses = client.call(request, fetch_by_name).responses.at(0).partitions;
+    REQUIRE(responses.at(0).records.empty());
+    REQUIRE(values_of(responses.at(1).records).size() == 1);
+    REQUIRE(responses.at(2).records.empty());
+    REQUIRE(responses.at(2).high_watermark == 1);
   });
 }
 
@@ -113,8 +113,8 @@ TEST_CASE("fetch: no partition is served after one whose next batch does not fit
       for (const std::int32_t partition : order) request.topics[0].partitions.push_back(at_offset(partition, 0, small));
       std::vector<std::int32_t> found;
       const protocol::FetchResponse response = client.call(request, fetch_by_name);
-      for (const auto& answer : response.responses.at(0).partitions) {
-        if (!answer.records.empty()) found.push_back(answer.partition_index);
+      for (const auto& reply : response.responses.at(0).partitions) {
+        if (!reply.records.empty()) found.push_back(reply.partition_index);
       }
       return found;
     };
@@ -144,10 +144,10 @@ TEST_CASE("fetch: above the watermark and up to the log end there is nothing yet
     writer.send(produce_request("t", 0, batch_of({"a", "b", "c"})), newest_produce);
     REQUIRE(sleep_until(env.clock.now() + 500ms).has_value());
     for (const std::int64_t offset : {1, 3}) {
-      const auto answer = only(reader.call(fetch_request("t", 0, offset), fetch_by_name));
-      REQUIRE(answer.error_code == ErrorCode::none);
-      REQUIRE(answer.high_watermark == 0);
-      REQUIRE(answer.records.empty());
+      const auto response = only(reader.call(fetch_request("t", 0, offset), fetch_by_name));
+      REQUIRE(response.error_code == ErrorCode::none);
+      REQUIRE(response.high_watermark == 0);
+      REQUIRE(response.records.empty());
     }
     REQUIRE(only(reader.call(fetch_request("t", 0, 4), fetch_by_name)).error_code == ErrorCode::offset_out_of_range);
   });
@@ -162,9 +162,9 @@ TEST_CASE("fetch: an offset that is not in the log is refused at once, at either
     REQUIRE(delete_records(client, "t", 2).low_watermark == 2);
     for (const std::int64_t offset : {-1, 1, 4}) {
       const Time begin = env.clock.now();
-      const auto answer = only(client.call(fetch_request("t", 0, offset, {.max_wait_ms = 10'000}), fetch_by_name));
-      REQUIRE(answer.error_code == ErrorCode::offset_out_of_range);
-      REQUIRE(answer.high_watermark == -1);
+      const auto response = only(client.call(fetch_request("t", 0, offset, {.max_wait_ms = 10'000}), fetch_by_name));
+      REQUIRE(response.error_code == ErrorCode::offset_out_of_range);
+      REQUIRE(response.high_watermark == -1);
       REQUIRE(env.clock.now() - begin < 1s);
     }
   });

@@ -31,10 +31,10 @@ void pass_time(Env& env, Duration time) { sleep_until(after(env.clock.now(), tim
 std::int64_t fill_up(RawClient& client, const std::string& topic) {
   for (std::int64_t taken = 0;; ++taken) {
     REQUIRE(static_cast<std::uint64_t>(taken) * filling_bytes < small_disk_bytes);
-    const auto answer = produce(client, topic, 0, filling());
-    if (answer.error_code == ErrorCode::none) continue;
-    REQUIRE(answer.error_code == ErrorCode::kafka_storage_error);
-    CHECK_THAT(answer.error_message.value_or(""), Catch::Contains("is full"));
+    const auto response = produce(client, topic, 0, filling());
+    if (response.error_code == ErrorCode::none) continue;
+    REQUIRE(response.error_code == ErrorCode::kafka_storage_error);
+    CHECK_THAT(response.error_message.value_or(""), Catch::Contains("is full"));
     return taken;
   }
 }

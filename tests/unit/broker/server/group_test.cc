@@ -104,8 +104,8 @@ TEST_CASE_METHOD(GroupWorld, "groups: a group's settings are checked, described 
     CHECK(settings.at(1).value == "70");
     protocol::ConsumerGroupHeartbeatRequest beat{"g", "m", 0, {}, {}, 1000, {}, "t", {}, {}};
     beat.topic_partitions.emplace();
-    const auto answer = client.call(beat, 1);
-    CHECK(answer.heartbeat_interval_ms == 70);
+    const auto response = client.call(beat, 1);
+    CHECK(response.heartbeat_interval_ms == 70);
   });
 }
 

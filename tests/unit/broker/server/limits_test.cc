@@ -53,16 +53,16 @@ TEST_CASE("limits: a request with too many elements, or too much text, closes it
   config.max_request_elements = 100;
   BrokerWorld broker(config);
   broker.as_client([](Env& env) {
-    const auto is_answered = [&](std::size_t keys, std::size_t letters) {
+    const auto has_response = [&](std::size_t keys, std::size_t letters) {
       protocol::FindCoordinatorRequest request;
       request.coordinator_keys.assign(keys, std::string(letters, 'k'));
       RawClient client(env);
       client.send(request, 4);
       return client.next_frame().has_value();
     };
-    REQUIRE(is_answered(100, 128));
-    REQUIRE_FALSE(is_answered(101, 1));
-    REQUIRE_FALSE(is_answered(100, 129));
+    REQUIRE(has_response(100, 128));
+    REQUIRE_FALSE(has_response(101, 1));
+    REQUIRE_FALSE(has_response(100, 129));
   });
 }
 

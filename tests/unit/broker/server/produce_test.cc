@@ -32,9 +32,9 @@ TEST_CASE("produce: pipelined requests of a connection share syncs and get their
   const Duration pipelined = time_of([](RawClient& client) {
     for (int i = 0; i < batch_count; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < batch_count; ++i) {
-      const auto answer = only(client.receive<protocol::ProduceResponse>(newest_produce));
-      REQUIRE(answer.error_code == ErrorCode::none);
-      REQUIRE(answer.base_offset == i);
+      const auto response = only(client.receive<protocol::ProduceResponse>(newest_produce));
+      REQUIRE(response.error_code == ErrorCode::none);
+      REQUIRE(response.base_offset == i);
     }
   });
   REQUIRE(sequential >= batch_count * 20ms);
@@ -50,11 +50,11 @@ TEST_CASE("produce: two partitions of one request are synced side by side and ac
     protocol::ProduceRequest request = produce_request("t", 0, batch_of({"a", "b"}));
     request.topic_data[0].partition_data.push_back({1, protocol::Records(batch_of({"c"}))});
     request.topic_data[0].partition_data.push_back({2, protocol::Records(batch_of({"d"}))});
-    const auto answers = client.call(request, newest_produce).responses.at(0).partition_responses;
-    REQUIRE(answers.size() == 3);
-    REQUIRE(answers[0].error_code == ErrorCode::none);
-    REQUIRE(answers[1].error_code == ErrorCode::none);
-    REQUIRE(answers[2].error_code == ErrorCode::unknown_topic_or_partition);
+    const auto responses = client.call(request, newest_produce).responses.at(0).partition_responses;
+    REQUIRE(responses.size() == 3);
+    REQUIRE(responses[0].error_code == ErrorCode::none);
+    REQUIRE(responses[1].error_code == ErrorCode::none);
+    REQUIRE(responses[2].error_code == ErrorCode::unknown_topic_or_partition);
     REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"a", "b"});
     REQUIRE(values_of(client.call(fetch_request("t", 1, 0), fetch_by_name)) == std::vector<std::string>{"c"});
   });
@@ -83,8 +83,8 @@ TEST_CASE("produce: a sync that takes longer than the request's timeout returns 
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {500ms, 0ms, 500ms};
-    const auto answer = only(client.call(produce_request("t", 0, batch_of({"x"}), -1, 100), newest_produce));
-    REQUIRE(answer.error_code == ErrorCode::request_timed_out);
+    const auto response = only(client.call(produce_request("t", 0, batch_of({"x"}), -1, 100), newest_produce));
+    REQUIRE(response.error_code == ErrorCode::request_timed_out);
   });
 }
 
@@ -158,11 +158,11 @@ TEST_CASE("produce: LogAppendTime stamps the broker's time into the batch") {
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t", 1, {{"message.timestamp.type", "LogAppendTime"}}) == ErrorCode::none);
-    const auto answer = produce(client, "t", 0, batch_of({"x"}, 5));
-    REQUIRE(answer.log_append_time_ms >= 1'700'000'000'000);
+    const auto response = produce(client, "t", 0, batch_of({"x"}, 5));
+    REQUIRE(response.log_append_time_ms >= 1'700'000'000'000);
     const auto records = only(client.call(fetch_request("t", 0, 0), fetch_by_name)).records;
     const auto batch = protocol::BatchView::parse(records.joined());
-    REQUIRE(batch->max_timestamp() == answer.log_append_time_ms);
+    REQUIRE(batch->max_timestamp() == response.log_append_time_ms);
     REQUIRE(batch->crc_matches());
   });
 }
@@ -186,9 +186,9 @@ TEST_CASE("produce: a name that makes an error response longer than the protocol
   broker.as_client([&](Env& env) {
     RawClient client(env);
     const std::string endless(INT16_MAX, 'x');
-    const auto answer = produce(client, endless, 0, batch_of({"x"}), -1, last_plain);
-    REQUIRE(answer.error_code == ErrorCode::unknown_topic_or_partition);
-    REQUIRE(answer.error_message->size() <= INT16_MAX);
+    const auto response = produce(client, endless, 0, batch_of({"x"}), -1, last_plain);
+    REQUIRE(response.error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(response.error_message->size() <= INT16_MAX);
   });
 }
 

@@ -17,10 +17,10 @@ Slice numbered(const std::vector<std::string>& values, std::int64_t producer_id,
 }
 
 std::int64_t new_producer_id(RawClient& client) {
-  const protocol::InitProducerIdResponse answer = client.call(protocol::InitProducerIdRequest{}, 4);
-  REQUIRE(answer.error_code == ErrorCode::none);
-  REQUIRE(answer.producer_epoch == 0);
-  return answer.producer_id;
+  const protocol::InitProducerIdResponse response = client.call(protocol::InitProducerIdRequest{}, 4);
+  REQUIRE(response.error_code == ErrorCode::none);
+  REQUIRE(response.producer_epoch == 0);
+  return response.producer_id;
 }
 
 }  // namespace

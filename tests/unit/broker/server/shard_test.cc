@@ -19,9 +19,9 @@ struct ShardWorld {
 
   template <class Request>
   client::ResponseTo<Request> call(std::int32_t broker, const Request& request, Version version) {
-    client::ResponseTo<Request> answer;
-    cluster.as_client([&](Env& env) { answer = RawClient(env, ClusterWorld::address(broker)).call(request, version); });
-    return answer;
+    client::ResponseTo<Request> response;
+    cluster.as_client([&](Env& env) { response = RawClient(env, ClusterWorld::address(broker)).call(request, version); });
+    return response;
   }
   protocol::FindCoordinatorResponse find(std::int32_t broker) {
     protocol::FindCoordinatorResponse found = call(broker, protocol::FindCoordinatorRequest{"g", 0, {}}, 3);
@@ -38,9 +38,9 @@ struct ShardWorld {
     protocol::OffsetFetchRequest request;
     request.group_id = "g";
     request.require_stable = true;
-    const protocol::OffsetFetchResponse answer = call(broker, request, 7);
-    if (answer.error_code != ErrorCode::none) return std::nullopt;
-    return answer.topics.at(0).partitions.at(0).committed_offset;
+    const protocol::OffsetFetchResponse response = call(broker, request, 7);
+    if (response.error_code != ErrorCode::none) return std::nullopt;
+    return response.topics.at(0).partitions.at(0).committed_offset;
   }
 
   ClusterWorld cluster;
@@ -102,9 +102,9 @@ TEST_CASE("produce: version 13 finds a topic by its id, and not the way into an 
   const auto produce_to = [&](const Uuid& id) {
     protocol::ProduceRequest request = produce_request("", 0, batch_of({"a"}));
     request.topic_data[0].topic_id = id;
-    const protocol::ProduceResponse answer = shards.call(image.topic("t")->partitions[0].leader, request, 13);
-    CHECK(answer.responses.at(0).topic_id == id);
-    return only(answer).error_code;
+    const protocol::ProduceResponse response = shards.call(image.topic("t")->partitions[0].leader, request, 13);
+    CHECK(response.responses.at(0).topic_id == id);
+    return only(response).error_code;
   };
   CHECK(produce_to(image.topic("t")->id) == ErrorCode::none);
   CHECK(produce_to(Uuid::of(7, 7)) == ErrorCode::unknown_topic_id);

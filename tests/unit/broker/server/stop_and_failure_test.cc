@@ -17,7 +17,7 @@ bool traced(const sim::World& world, std::string_view event, std::string_view pa
 TEST_CASE("stop: each received request gets a response, nothing is lost, and the next start finds its logs clean") {
   constexpr int requests = 10;
   BrokerWorld broker;
-  int answered = 0;
+  int responded = 0;
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
@@ -27,15 +27,15 @@ TEST_CASE("stop: each received request gets a response, nothing is lost, and the
       // Its leadership ends before its log is synced: then it is not known yet what becomes of the record.
       const ErrorCode code = only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code;
       REQUIRE((code == ErrorCode::none || code == ErrorCode::not_leader_or_follower));
-      ++answered;
+      ++responded;
     }
     REQUIRE(client.end() == Errc::closed);
   });
   broker.world.run_for(700ms);
-  REQUIRE(answered == 0);
+  REQUIRE(responded == 0);
   REQUIRE(broker.stop().has_value());
   broker.world.run_for(100ms);
-  REQUIRE(answered == requests);
+  REQUIRE(responded == requests);
   broker.world.disk(broker.broker) = {};
   broker.start();
   REQUIRE(traced(broker.world, "log.opened", "clean"));
@@ -48,7 +48,7 @@ TEST_CASE("stop: each received request gets a response, nothing is lost, and the
 TEST_CASE("stop: the last response is followed by the end, and what was acknowledged with an offset is there") {
   constexpr int sent = 200;
   BrokerWorld broker;
-  int answered = 0;
+  int responded = 0;
   int stored = 0;
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
@@ -57,7 +57,7 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
     for (int i = 0; i < sent; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     // The connection must close cleanly, because a reset would discard responses that are in
     // transit.
-    for (; answered < sent; ++answered) {
+    for (; responded < sent; ++responded) {
       const Result<Slice> frame = client.next_frame();
       if (!frame) {
         REQUIRE(frame.error() == Errc::closed);
@@ -73,7 +73,7 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
   broker.world.run_for(150ms);
   REQUIRE(broker.stop().has_value());
   broker.world.run_for(100ms);
-  REQUIRE(answered > 0);
+  REQUIRE(responded > 0);
   broker.world.disk(broker.broker) = {};
   broker.start();
   broker.as_client([&](Env& env) {
@@ -84,7 +84,7 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
 
 TEST_CASE("stop: neither idle connections nor long polls hold it up") {
   BrokerWorld broker;
-  bool poll_answered = false;
+  bool poll_has_response = false;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
@@ -92,7 +92,7 @@ TEST_CASE("stop: neither idle connections nor long polls hold it up") {
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(only(client.call(fetch_request("t", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name)).records.empty());
-    poll_answered = true;
+    poll_has_response = true;
   });
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
@@ -106,10 +106,10 @@ TEST_CASE("stop: neither idle connections nor long polls hold it up") {
     client.end();
   });
   broker.world.run_for(5s);
-  REQUIRE_FALSE(poll_answered);
+  REQUIRE_FALSE(poll_has_response);
   REQUIRE(broker.stop(2s).has_value());
   broker.world.run_for(100ms);
-  REQUIRE(poll_answered);
+  REQUIRE(poll_has_response);
 }
 
 TEST_CASE("stop: a client that does not read its response holds it up for some seconds only") {
@@ -219,9 +219,9 @@ TEST_CASE("failure: a full disk refuses records, and takes them again when there
       REQUIRE(create_topic(client, "t") == ErrorCode::none);
       broker.world.disk(broker.broker).capacity_bytes = broker.world.disk_used_bytes(broker.broker) + 40'000;
       const auto try_one = [&](const std::string& value) {
-        const auto answer = produce(client, "t", 0, batch_of({value}));
-        if (answer.error_code == ErrorCode::none) acknowledged.push_back(value);
-        return answer.error_code;
+        const auto response = produce(client, "t", 0, batch_of({value}));
+        if (response.error_code == ErrorCode::none) acknowledged.push_back(value);
+        return response.error_code;
       };
       int refused = 0;
       for (char letter = 'a'; letter <= 'z'; ++letter) {
@@ -294,14 +294,14 @@ template <class Request>
 std::optional<ErrorCode> try_change(RawClient& client, Request request, Version version) {
   constexpr std::int32_t timeout_ms = 10'000;
   if constexpr (requires { request.timeout_ms; }) request.timeout_ms = timeout_ms;
-  const auto answer = client.try_call(request, version);
-  if (!answer) return std::nullopt;
-  if constexpr (requires { answer->topics; }) {
-    return answer->topics.at(0).error_code;
-  } else if constexpr (requires { answer->results; }) {
-    return answer->results.at(0).error_code;
+  const auto response = client.try_call(request, version);
+  if (!response) return std::nullopt;
+  if constexpr (requires { response->topics; }) {
+    return response->topics.at(0).error_code;
+  } else if constexpr (requires { response->results; }) {
+    return response->results.at(0).error_code;
   } else {
-    return answer->responses.at(0).error_code;
+    return response->responses.at(0).error_code;
   }
 }
 
@@ -352,12 +352,12 @@ TEST_CASE("failure: a change under which a sync fails is made or not; it is if t
       sim::Options options;
       options.seed = seed;
       BrokerWorld broker(test_config(), options);
-      std::optional<ErrorCode> answer;
+      std::optional<ErrorCode> response;
       broker.as_client([&](Env& env) {
         RawClient client(env);
         REQUIRE(create_topic(client, "t") == ErrorCode::none);
         broker.world.disk(broker.broker).sync_error = {1, 2};
-        answer = change(client);
+        response = change(client);
       });
       broker.world.run_for(5s);
       broker.world.disk(broker.broker).sync_error = {};
@@ -367,7 +367,7 @@ TEST_CASE("failure: a change under which a sync fails is made or not; it is if t
         RawClient client(env);
         const std::string found = topics_of(client);
         INFO("before " << before << "after " << after << "found " << found);
-        REQUIRE((found == after || (found == before && answer != ErrorCode::none)));
+        REQUIRE((found == after || (found == before && response != ErrorCode::none)));
         REQUIRE(create_topic(client, "later") == ErrorCode::none);
         REQUIRE(produce(client, "later", 0, batch_of({"x"})).error_code == ErrorCode::none);
       });

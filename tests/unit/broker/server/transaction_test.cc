@@ -27,15 +27,15 @@ struct Transactor {
   }
   void rest(Duration time = 1s) { sleep_until(after(env.clock.now(), time)).value(); }
   void init() {
-    const auto answer = client.call(protocol::InitProducerIdRequest{"x", 20'000}, 4);
-    REQUIRE(answer.error_code == ErrorCode::none);
-    id = answer.producer_id;
-    epoch = answer.producer_epoch;
+    const auto response = client.call(protocol::InitProducerIdRequest{"x", 20'000}, 4);
+    REQUIRE(response.error_code == ErrorCode::none);
+    id = response.producer_id;
+    epoch = response.producer_epoch;
   }
   std::vector<ErrorCode> add(const std::vector<std::int32_t>& partitions, Version version = 3) {
-    const auto answer = client.call(protocol::AddPartitionsToTxnRequest{{}, "x", id, epoch, {{"t", partitions}}}, version);
+    const auto response = client.call(protocol::AddPartitionsToTxnRequest{{}, "x", id, epoch, {{"t", partitions}}}, version);
     std::vector<ErrorCode> codes;
-    for (const auto& result : answer.results_by_topic_v3_and_below.at(0).results_by_partition)
+    for (const auto& result : response.results_by_topic_v3_and_below.at(0).results_by_partition)
       codes.push_back(result.partition_error_code);
     return codes;
   }
@@ -50,9 +50,9 @@ struct Transactor {
     return only(client.call(request(sequence), version)).error_code;
   }
   ErrorCode end(bool commit, Version version = 5) {
-    const auto answer = client.call(protocol::EndTxnRequest{"x", id, epoch, commit}, version);
-    if (answer.producer_id >= 0) epoch = answer.producer_epoch;
-    return answer.error_code;
+    const auto response = client.call(protocol::EndTxnRequest{"x", id, epoch, commit}, version);
+    if (response.producer_id >= 0) epoch = response.producer_epoch;
+    return response.error_code;
   }
   protocol::FetchResponse::Topic::Partition read_committed(std::int64_t offset = 0, std::int32_t wait_ms = 500) {
     protocol::FetchRequest fetch = fetch_request("t", 0, offset, {.max_wait_ms = wait_ms});

@@ -18,10 +18,10 @@ struct RandomHistory : Desk {
   std::map<Name, bool> marked;  // The outcomes that the markers recorded.
   bool sound = true;
 
-  void hand_out(const Outcome<Producer>& answer) {
-    if (!answer || *answer == holders.back()) return;
-    sound &= answer->epoch < exhausted_epoch && Name(answer->id, answer->epoch) > Name(holders.back().id, holders.back().epoch);
-    holders.push_back(*answer);
+  void hand_out(const Outcome<Producer>& response) {
+    if (!response || *response == holders.back()) return;
+    sound &= response->epoch < exhausted_epoch && Name(response->id, response->epoch) > Name(holders.back().id, holders.back().epoch);
+    holders.push_back(*response);
   }
 
   void mark() {

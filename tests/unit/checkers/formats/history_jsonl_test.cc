@@ -37,7 +37,7 @@ TEST_CASE("history: the documented example is read, checked, and written back by
   CHECK(history->errors[history->operations[1].error] == "timed_out");
   CHECK(history->operations[3].final_read);
   CHECK(history->operations[3].end_offset == 2);
-  const Verdict verdict = judge_log(*history, LogPromises::idempotent());
+  const Verdict verdict = check_run_log(*history, LogPromises::idempotent());
   CHECK(verdict.outcome == Verdict::Outcome::valid);
   CHECK(verdict.vacuity.faults_overlapping == 1);
   CHECK(describe(*history, 1) == "op 1, process 1: send t-0=18: info (timed_out), 0.003000 s to 0.005000 s");

@@ -64,7 +64,7 @@ std::string operations_text(const M& model, const ReadOperations& read, const st
     if (operation.ok()) rank[operation.completion_index] = 0;
   }
   std::size_t next = 0;
-  for (auto& [index, place] : rank) place = next++;
+  for (auto& [index, position] : rank) position = next++;
   std::string text;
   for (const Operation& operation : operations) {
     std::string key;
@@ -206,7 +206,7 @@ std::string value_text(const Step& step) {
 struct Grammar {
   std::string f;
   std::string asked;
-  std::string answered;  // empty: as asked
+  std::string responded;  // empty: as asked
 };
 
 // Returns the request and the possible results of an operation of `workload`.
@@ -286,7 +286,7 @@ std::string history_text(const Workload& workload, const Steps& steps) {
     if (begins) open->second = grammar_of(workload, step);
     const Grammar& is = open->second;
     const std::string_view type = begins ? "invoke" : completion_word(step);
-    const std::string& value = type == "ok" && !is.answered.empty() ? is.answered : is.asked;
+    const std::string& value = type == "ok" && !is.responded.empty() ? is.responded : is.asked;
     time += step.detail;
     text += fmt::format("{{:process {}, :type :{}, :f :{}, :value {}, :time {}{}}}\n", who, type, is.f, value, time,
                         type == "info" ? ", :error \"timed out\"" : "");

@@ -36,10 +36,10 @@ TEST_CASE("history: what a transaction sent and polled are neighbours, whatever 
 TEST_CASE("history: a rebalance lists at its end what it brought, a commit at its beginning what it asks for") {
   HistoryRecorder recorder;
   const PartitionIndex t0 = recorder.partition("t-0");
-  const std::vector<LogRecord> place{{t0, 5}};
+  const std::vector<LogRecord> position{{t0, 5}};
   const OperationId rebalance = recorder.invoke_listing(OperationKind::rebalance, 1, Time(1ms));
-  const OperationId commit = recorder.invoke_positioning(OperationKind::commit, 1, Time(2ms), place);
-  recorder.complete_listing(rebalance, Time(3ms), Outcome::ok, place);
+  const OperationId commit = recorder.invoke_positioning(OperationKind::commit, 1, Time(2ms), position);
+  recorder.complete_listing(rebalance, Time(3ms), Outcome::ok, position);
   recorder.complete(commit, Time(4ms), Outcome::fail, "ILLEGAL_GENERATION");
   const LogHistory history = std::move(recorder).take();
   CHECK(history.records_of(history.operations[0]).size() == 1);

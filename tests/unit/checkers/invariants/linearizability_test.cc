@@ -88,7 +88,7 @@ struct Plan {
 
 constexpr std::uint64_t moments = 1000;
 
-Plan draw_plan(RandomStream& random) {
+Plan sample_plan(RandomStream& random) {
   Plan plan;
   plan.send = random.chance({3, 5});
   plan.invoke = random.below(moments);
@@ -187,7 +187,7 @@ TEST_CASE("linearizability: the sweep agrees with a search over all orders on 20
     RandomStream random = RandomSource(seed).stream("linearizability");
     std::vector<Plan> plans;
     const std::uint64_t count = 1 + random.below(7);
-    for (std::uint64_t i = 0; i < count; ++i) plans.push_back(draw_plan(random));
+    for (std::uint64_t i = 0; i < count; ++i) plans.push_back(sample_plan(random));
     execute(plans, random);
     if (random.chance({1, 3})) spoil(plans, random);
     const LogHistory history = record(plans);
@@ -208,20 +208,20 @@ TEST_CASE("linearizability: batches that appear at once agree with the search on
   LinearizabilityRules rules;
   rules.atomic_batches = true;
   constexpr std::uint64_t histories = 200000;
-  std::map<Verdict::Outcome, std::uint64_t> answers;
+  std::map<Verdict::Outcome, std::uint64_t> results;
   for (std::uint64_t seed = 0; seed < histories; ++seed) {
     RandomStream random = RandomSource(seed).stream("batches");
     std::vector<Plan> plans;
     const std::uint64_t count = 1 + random.below(6);
     for (std::uint64_t i = 0; i < count; ++i) {
-      plans.push_back(draw_plan(random));
+      plans.push_back(sample_plan(random));
       plans.back().batch = random.between(std::int64_t{1}, std::int64_t{3});
     }
     execute(plans, random);
     if (random.chance({1, 3})) spoil(plans, random);
     const LogHistory history = record(plans);
     const Verdict verdict = check_linearizable(history, rules);
-    ++answers[verdict.outcome];
+    ++results[verdict.outcome];
     if (verdict.outcome == Verdict::Outcome::unknown) continue;
     const bool expected = BruteForce(history).linearizable();
     if ((verdict.outcome == valid) == expected) continue;
@@ -230,9 +230,9 @@ TEST_CASE("linearizability: batches that appear at once agree with the search on
     for (const Finding& finding : verdict.findings) UNSCOPED_INFO(to_text(finding.sentence));
     REQUIRE(false);
   }
-  CHECK(answers[Verdict::Outcome::valid] > histories / 5);
-  CHECK(answers[Verdict::Outcome::invalid] > histories / 6);
-  CHECK(answers[Verdict::Outcome::unknown] < histories / 3);
+  CHECK(results[Verdict::Outcome::valid] > histories / 5);
+  CHECK(results[Verdict::Outcome::invalid] > histories / 6);
+  CHECK(results[Verdict::Outcome::unknown] < histories / 3);
 }
 
 TEST_CASE("linearizability: no exact read ends inside a batch") {

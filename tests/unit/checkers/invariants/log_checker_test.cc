@@ -12,7 +12,7 @@ namespace {
 
 constexpr Outcome info = Outcome::indefinite;
 
-Verdict judge(Script& script, const LogPromises& rules = {}) { return check_log(script.history(), rules); }
+Verdict check(Script& script, const LogPromises& rules = {}) { return check_log(script.history(), rules); }
 
 // The only anomaly of `verdict`, or a text that says what else was found.
 std::string only(const Verdict& verdict) {
@@ -22,13 +22,13 @@ std::string only(const Verdict& verdict) {
 }
 
 void is_valid(Script& script, const LogPromises& rules = {}) {
-  const Verdict verdict = judge(script, rules);
+  const Verdict verdict = check(script, rules);
   CHECK(only(verdict) == "nothing");
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
 
 void has_only(Script& script, std::string_view name, std::vector<std::uint32_t> witness, const LogPromises& rules = {}) {
-  const Verdict verdict = judge(script, rules);
+  const Verdict verdict = check(script, rules);
   CHECK(only(verdict) == name);
   CHECK(verdict.outcome == Verdict::Outcome::invalid);
   REQUIRE(verdict.findings.size() == 1);
@@ -58,7 +58,7 @@ TEST_CASE("log checker: lost-write: a read went past an acknowledged value that 
   lost.poll(3, {{1, 11}});
   has_only(lost, anomaly::lost_write, {0, 2});
   CHECK(
-      to_text(judge(lost).findings[0].sentence) ==
+      to_text(check(lost).findings[0].sentence) ==
       "value 10 of t-0, acknowledged at offset 0 by op 0 at 0.002000 s, was never returned by any read, although op 2 read on to "
       "offset 1 of that partition");
 
@@ -94,7 +94,7 @@ TEST_CASE("log checker: lost-write: a value that is also further on is not lost 
   twin.send(2, {1, 11});
   twin.poll(3, {{0, 10}, {2, 10}}, info);
   twin.poll(4, {{1, 11}});
-  const Verdict verdict = judge(twin);
+  const Verdict verdict = check(twin);
   CHECK(verdict.count(anomaly::lost_write) == 0);
   CHECK(verdict.count(anomaly::duplicate) == 1);
 }
@@ -140,12 +140,12 @@ TEST_CASE("log checker: without a final read the verdict is unknown where the ru
   Script script;
   script.send(1, {0, 10});
   script.poll(2, {{0, 10}});
-  const Verdict unknown = judge(script, rules);
+  const Verdict unknown = check(script, rules);
   CHECK(unknown.outcome == Verdict::Outcome::unknown);
   CHECK(unknown.reason ==
         "no final read reached a stated end of t-0, so it is unknown whether acknowledged records are left");
   script.poll(2, {{0, 10}});
-  CHECK(judge(script, rules).outcome == Verdict::Outcome::invalid);
+  CHECK(check(script, rules).outcome == Verdict::Outcome::invalid);
 }
 
 TEST_CASE("log checker: inconsistent-offsets: one offset, two values") {
@@ -154,7 +154,7 @@ TEST_CASE("log checker: inconsistent-offsets: one offset, two values") {
   reused.poll(2, {{0, 10}});
   reused.send(1, {0, 11});
   reused.poll(3, {{0, 11}});
-  const Verdict verdict = judge(reused);
+  const Verdict verdict = check(reused);
   CHECK(verdict.count(anomaly::inconsistent_offsets) == 1);
   CHECK(verdict.findings[0].witness == std::vector<std::uint32_t>{0, 2});
 
@@ -177,19 +177,19 @@ TEST_CASE("log checker: duplicate: one value, two offsets; a failure only for id
   twice.send(1, {1, 10});
   twice.poll(2, {{0, 10}, {1, 10}});
   has_only(twice, anomaly::duplicate, {0, 1}, LogPromises::idempotent());
-  const Verdict tolerated = judge(twice);
+  const Verdict tolerated = check(twice);
   CHECK(tolerated.outcome == Verdict::Outcome::valid);
   REQUIRE(tolerated.findings.size() == 1);
   CHECK_FALSE(tolerated.findings[0].failure);
 
   LogPromises one_of_them;
   one_of_them.idempotent_processes = {2};
-  CHECK(judge(twice, one_of_them).outcome == Verdict::Outcome::valid);
+  CHECK(check(twice, one_of_them).outcome == Verdict::Outcome::valid);
   one_of_them.idempotent_processes = {2, 1};
   has_only(twice, anomaly::duplicate, {0, 1}, one_of_them);
   twice.send(3, {2, 11});
   twice.poll(2, {{2, 11}, {3, 11}});
-  const Verdict both = judge(twice, one_of_them);
+  const Verdict both = check(twice, one_of_them);
   CHECK(both.outcome == Verdict::Outcome::invalid);
   CHECK(both.count(anomaly::duplicate) == 2);
   REQUIRE(both.counts.size() == 2);
@@ -261,7 +261,7 @@ TEST_CASE("log checker: poll-skip: two consecutive polls of one process leave a 
   hole.send_all(1, {{0, 10}, {2, 12}});
   hole.poll(2, {{0, 10}});
   hole.poll(2, {{2, 12}});
-  const Verdict verdict = judge(hole);
+  const Verdict verdict = check(hole);
   CHECK(only(verdict) == "nothing");
 
   Script other_process;
@@ -302,7 +302,7 @@ TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had,
   again.poll(2, {{0, 10}, {1, 11}});
   again.poll(2, {{1, 11}});
   has_only(again, anomaly::nonmonotonic_poll, {1, 2});
-  CHECK(to_text(judge(again).findings[0].sentence) ==
+  CHECK(to_text(check(again).findings[0].sentence) ==
         "process 2 polled value 11 at offset 1 of t-0 in op 1 and then value 11 at offset 1 in op 2, which goes back");
 
   Script after_seek;
@@ -379,7 +379,7 @@ TEST_CASE("log checker: int-nonmonotonic-send fails, int-send-skip is only told"
   Script skip;
   skip.send(2, {1, 11});
   skip.send_all(1, {{0, 10}, {2, 12}});
-  const Verdict verdict = judge(skip);
+  const Verdict verdict = check(skip);
   CHECK(only(verdict) == anomaly::int_send_skip);
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
@@ -389,7 +389,7 @@ TEST_CASE("log checker: a history that sends a value twice to a partition is unk
   const OperationId first = script.send(1, {0, 10});
   CHECK(first.value() == 0);
   script.send(2, {1, 10});
-  const Verdict verdict = judge(script);
+  const Verdict verdict = check(script);
   CHECK(verdict.outcome == Verdict::Outcome::unknown);
   CHECK(verdict.reason == "value 10 of t-0 was sent by op 0 and by op 1; values must be unique in a partition");
 }
@@ -401,7 +401,7 @@ TEST_CASE("log checker: of many findings of one kind a few are spelled out and a
   script.poll(2, {{100, 100}});
   LogPromises rules;
   rules.findings_per_anomaly = 3;
-  const Verdict verdict = judge(script, rules);
+  const Verdict verdict = check(script, rules);
   CHECK(verdict.count(anomaly::lost_write) == 100);
   CHECK(verdict.findings.size() == 3);
 }
@@ -441,7 +441,7 @@ TEST_CASE(
   has_only(apart, anomaly::unseen, {0, 1}, rules);
   Script together = lossy(Time(2ms));
   has_only(together, anomaly::unseen, {0, 1});
-  const Verdict excused = judge(together, rules);
+  const Verdict excused = check(together, rules);
   CHECK(excused.outcome == Verdict::Outcome::valid);
   CHECK(excused.count(anomaly::lost_beyond_bound) == 1);
   LogPromises compacted;

@@ -27,17 +27,17 @@ TEST_CASE("loss: what acks=1 has lost is counted, and is a failure only if it is
   send_with(Acks::leader, script, {{no_offset, 13}}, Outcome::indefinite);
   script.send(2, {1, 20});
   script.final_poll(3, {{0, 10}, {1, 20}}, 2);
-  const Verdict verdict = judge_log(script.history());
+  const Verdict verdict = check_run_log(script.history());
   CHECK(verdict.outcome == Verdict::Outcome::valid);
-  CHECK(verdict.harm == Harm{.acks_all = {.records = 1}, .acks_1 = {.records = 3, .gone = 2}});
-  CHECK(harm_text(verdict.harm) == "2 of 4 acknowledged records are gone (acks=1)");
+  CHECK(verdict.impact == Impact{.acks_all = {.records = 1}, .acks_1 = {.records = 3, .gone = 2}});
+  CHECK(impact_text(verdict.impact) == "2 of 4 acknowledged records are gone (acks=1)");
   CHECK(verdict.vacuity.acknowledged == 4);
   CHECK(verdict.vacuity.acknowledged_read == 2);
   CHECK(verdict.vacuity.indefinite == 1);
 
   LogPromises strict;
   std::erase_if(strict.tolerated, is_loss);
-  const Verdict failed = judge_log(script.history(), strict);
+  const Verdict failed = check_run_log(script.history(), strict);
   CHECK(failed.outcome == Verdict::Outcome::invalid);
   CHECK(failed.count(anomaly::lost_acks_1) == 2);
   CHECK(failed.counts.size() == 1);
@@ -50,10 +50,10 @@ TEST_CASE("loss: records of acks=0 count as sent, beside those that were acknowl
   script.send(2, {2, 21});
   send_with(Acks::leader, script, {{3, 30}});
   script.final_poll(3, {{0, 10}, {1, 20}}, 2);
-  const Verdict verdict = judge_log(script.history());
+  const Verdict verdict = check_run_log(script.history());
   CHECK(verdict.vacuity.acknowledged == 3);
   CHECK(verdict.vacuity.sent_acks_0 == 2);
-  CHECK(harm_text(verdict.harm) ==
+  CHECK(impact_text(verdict.impact) ==
         "2 of 3 acknowledged records are gone (1 with acks=1), and 1 of 2 records sent with acks=0 is gone");
 }
 
@@ -62,11 +62,11 @@ TEST_CASE("loss: the impact counts each record once, whichever rule finds it, an
   for (std::int64_t i = 0; i < 4; ++i) script.send(1, {i, 10 + i});
   script.poll(2, {{0, 10}});
   script.final_poll(3, {{2, 12}}, 3);
-  const Verdict verdict = judge_log(script.history());
+  const Verdict verdict = check_run_log(script.history());
   CHECK(verdict.count(anomaly::lost_write) == 2);
   CHECK(verdict.count(anomaly::unseen) == 1);
-  CHECK(harm_text(verdict.harm) == "3 of 4 acknowledged records are gone");
-  CHECK(judge_log(script.history(), {}, {}).harm == verdict.harm);
+  CHECK(impact_text(verdict.impact) == "3 of 4 acknowledged records are gone");
+  CHECK(check_run_log(script.history(), {}, {}).impact == verdict.impact);
 }
 
 TEST_CASE("loss: what may have been deleted is not gone, unless the history shows that it was lost before") {
@@ -77,17 +77,17 @@ TEST_CASE("loss: what may have been deleted is not gone, unless the history show
   script.send(2, {3, 20});
   SECTION("no consumer saw them") {
     script.final_poll(3, {{3, 20}}, 4);
-    CHECK_FALSE(judge_log(script.history(), deleting_below(3)).harm.any());
-    CHECK(judge_log(script.history()).harm.acks_1.gone == 2);
+    CHECK_FALSE(check_run_log(script.history(), deleting_below(3)).impact.any());
+    CHECK(check_run_log(script.history()).impact.acks_1.gone == 2);
   }
   SECTION("another record took an offset, and one was sent when the log had grown beyond the deletion") {
     script.send(4, {2, 40});
     send_with(Acks::none, script, {{no_offset, 13}});
     script.final_poll(3, {{3, 20}}, 4);
-    const Harm harm = judge_log(script.history(), deleting_below(3)).harm;
-    CHECK(harm.acks_1 == Loss{.records = 2, .gone = 1, .unknown = 1});
-    CHECK(harm.acks_0 == Loss{.records = 2, .gone = 1, .unknown = 1});
-    CHECK(harm_text(harm).starts_with("at least 1 of 4 acknowledged"));
+    const Impact impact = check_run_log(script.history(), deleting_below(3)).impact;
+    CHECK(impact.acks_1 == Loss{.records = 2, .gone = 1, .unknown = 1});
+    CHECK(impact.acks_0 == Loss{.records = 2, .gone = 1, .unknown = 1});
+    CHECK(impact_text(impact).starts_with("at least 1 of 4 acknowledged"));
   }
 }
 
@@ -103,7 +103,7 @@ TEST_CASE("loss: compaction loses a record only by removing the last one of a ke
   script.final_poll(2, keeps_last ? std::vector<At>{{1, 11}} : std::vector<At>(), 2);
   LogPromises promises;
   promises.retention.push_back({.compact = true});
-  CHECK(judge_log(script.history(), promises).harm.acks_all == Loss{.records = 2, .gone = keeps_last ? 0u : 1u});
+  CHECK(check_run_log(script.history(), promises).impact.acks_all == Loss{.records = 2, .gone = keeps_last ? 0u : 1u});
 }
 
 TEST_CASE("loss: a record beyond the last stable offset is gone only if a later one was read") {
@@ -112,7 +112,7 @@ TEST_CASE("loss: a record beyond the last stable offset is gone only if a later 
   const bool overtaken = GENERATE(true, false);
   if (overtaken) script.send(2, {0, 20});
   script.recorder().set_read_committed(script.final_poll(3, overtaken ? std::vector<At>{{0, 20}} : std::vector<At>(), 1));
-  CHECK(judge_log(script.history()).harm.any() == overtaken);
+  CHECK(check_run_log(script.history()).impact.any() == overtaken);
 }
 
 TEST_CASE("loss: a final reader that had no response to a poll may have had a record, until it starts over") {
@@ -127,7 +127,7 @@ TEST_CASE("loss: a final reader that had no response to a poll may have had a re
     script.recorder().complete(id, script.tick(), Outcome::ok);
   }
   script.final_poll(3, {}, 1);
-  CHECK(judge_log(script.history()).harm.any() == starts_over);
+  CHECK(check_run_log(script.history()).impact.any() == starts_over);
 }
 
 TEST_CASE("loss: acks=1 acknowledges in time for the bounds on writes, and does not hide a stall of acks=all") {
@@ -139,7 +139,7 @@ TEST_CASE("loss: acks=1 acknowledges in time for the bounds on writes, and does 
   for (std::int64_t i = 0; i < 5; ++i) send_with(Acks::leader, script, {{i, i}});
   send_with(Acks::none, script, {{no_offset, 50}}, Outcome::fail);
   if (stalls) script.end_send(waiting, {{5, 99}});
-  const Verdict verdict = judge_log(script.history(), promises);
+  const Verdict verdict = check_run_log(script.history(), promises);
   CHECK(verdict.count(anomaly::write_stall) == (stalls ? 1 : 0));
   CHECK(verdict.count(anomaly::slow_produce) == (stalls ? 1 : 0));
 }

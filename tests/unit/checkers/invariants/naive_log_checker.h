@@ -23,8 +23,8 @@ class NaiveLogChecker {
 
   std::map<std::string, std::uint64_t> counts() {
     collect();
-    judge_values();
-    for (const auto& [place, values] : log_) count(anomaly::inconsistent_offsets, values.size() > 1);
+    check_values();
+    for (const auto& [position, values] : log_) count(anomaly::inconsistent_offsets, values.size() > 1);
     for (const LogOperation& operation : history_.operations) {
       const bool own =
           std::any_of(history_.polled_by(operation).begin(), history_.polled_by(operation).end(), [&](const auto& r) {
@@ -33,8 +33,8 @@ class NaiveLogChecker {
           });
       count(anomaly::precommitted_read, operation.kind == OperationKind::txn && own);
       const bool happened = rules_.indefinite_in_order ? committed(operation) : operation.outcome == Outcome::ok;
-      if (happened) judge_order(operation, true);
-      if (!operation.rebalanced && (happened || rules_.rewinds_on_abort)) judge_order(operation, false);
+      if (happened) check_order(operation, true);
+      if (!operation.rebalanced && (happened || rules_.rewinds_on_abort)) check_order(operation, false);
     }
     std::erase_if(counts_, [](const auto& entry) { return entry.second == 0; });
     return counts_;
@@ -73,16 +73,16 @@ class NaiveLogChecker {
                        [&](const LogRecord& record) { return readers_.contains({record.partition.value(), record.value}); });
   }
 
-  std::int64_t index_of_offset(Key place) const {
+  std::int64_t index_of_offset(Key position) const {
     return std::count_if(log_.begin(), log_.end(), [&](const auto& entry) {
-      return entry.first.first == place.first && entry.first.second < place.second;
+      return entry.first.first == position.first && entry.first.second < position.second;
     });
   }
 
   std::vector<std::int64_t> offsets_of(Key value) const {
     std::vector<std::int64_t> offsets;
-    for (const auto& [place, values] : log_) {
-      if (place.first == value.first && values.contains(value.second)) offsets.push_back(place.second);
+    for (const auto& [position, values] : log_) {
+      if (position.first == value.first && values.contains(value.second)) offsets.push_back(position.second);
     }
     return offsets;
   }
@@ -101,20 +101,20 @@ class NaiveLogChecker {
     return bound == retained_.end() ? 0 : bound->second;
   }
 
-  void judge_values() {
+  void check_values() {
     std::set<Key> values;
-    for (const auto& [place, held] : log_) {
-      for (const std::int64_t value : held) values.insert({place.first, value});
+    for (const auto& [position, held] : log_) {
+      for (const std::int64_t value : held) values.insert({position.first, value});
     }
     for (const Key& value : values) count(anomaly::duplicate, offsets_of(value).size() > 1);
-    for (const auto& [value, readers] : readers_) judge_read_value(value, readers);
+    for (const auto& [value, readers] : readers_) check_read_value(value, readers);
     for (const auto& [value, writer] : writer_) {
-      if (!readers_.contains(value) && committed(*writer)) judge_unread_value(value, *writer);
-      if (readers_.contains(value) && writer->outcome == Outcome::ok) judge_whether_still_there(value, *writer);
+      if (!readers_.contains(value) && committed(*writer)) check_unread_value(value, *writer);
+      if (readers_.contains(value) && writer->outcome == Outcome::ok) check_whether_still_there(value, *writer);
     }
   }
 
-  void judge_read_value(Key value, const std::vector<const LogOperation*>& readers) {
+  void check_read_value(Key value, const std::vector<const LogOperation*>& readers) {
     const auto writer = writer_.find(value);
     const bool failed = writer != writer_.end() && writer->second->outcome == Outcome::fail;
     count(anomaly::aborted_read, failed);
@@ -124,14 +124,14 @@ class NaiveLogChecker {
           })));
   }
 
-  void judge_unread_value(Key value, const LogOperation& writer) {
+  void check_unread_value(Key value, const LogOperation& writer) {
     const std::vector<std::int64_t> offsets = offsets_of(value);
-    const std::int64_t owed_from = retained(value.first);
-    if (owed_from > 0 && (offsets.empty() || offsets.back() < owed_from)) return;
+    const std::int64_t required_from = retained(value.first);
+    if (required_from > 0 && (offsets.empty() || offsets.back() < required_from)) return;
     std::int64_t bound = -1;
     for (const auto& [other, readers] : readers_) {
-      const std::vector<std::int64_t> places = offsets_of(other);
-      if (other.first == value.first && !places.empty()) bound = std::max(bound, index_of_offset({other.first, places.front()}));
+      const std::vector<std::int64_t> positions = offsets_of(other);
+      if (other.first == value.first && !positions.empty()) bound = std::max(bound, index_of_offset({other.first, positions.front()}));
     }
     const bool lost = !offsets.empty() && index_of_offset({value.first, offsets.back()}) <= bound;
     count(anomaly::lost_write, lost);
@@ -150,7 +150,7 @@ class NaiveLogChecker {
     return last;
   }
 
-  void judge_whether_still_there(Key value, const LogOperation& writer) {
+  void check_whether_still_there(Key value, const LogOperation& writer) {
     const std::vector<std::int64_t> offsets = offsets_of(value);
     const LogOperation* last = last_final_read(value.first);
     if (last == nullptr || last->read_committed || last->invoke_index <= writer.completion_index || offsets.empty()) return;
@@ -174,12 +174,12 @@ class NaiveLogChecker {
     return result;
   }
 
-  void judge_order(const LogOperation& operation, bool sends) {
+  void check_order(const LogOperation& operation, bool sends) {
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
       const std::vector<LogRecord> records = placed_records(operation, sends, p);
-      for (std::size_t i = 1; i < records.size(); ++i) judge_step(sends, true, records[i - 1], records[i]);
+      for (std::size_t i = 1; i < records.size(); ++i) check_step(sends, true, records[i - 1], records[i]);
       if (records.empty()) continue;
-      if (const auto before = position_before(operation, sends, p)) judge_step(sends, false, *before, records.front());
+      if (const auto before = position_before(operation, sends, p)) check_step(sends, false, *before, records.front());
     }
   }
 
@@ -219,7 +219,7 @@ class NaiveLogChecker {
     return false;
   }
 
-  void judge_step(bool sends, bool internal, const LogRecord& from, const LogRecord& to) {
+  void check_step(bool sends, bool internal, const LogRecord& from, const LogRecord& to) {
     const std::int64_t before = *index_of(from);
     const std::int64_t after = *index_of(to);
     const bool back = after - before < 1;

@@ -12,10 +12,10 @@ namespace {
 
 constexpr std::array<std::int32_t, 3> processes{1, 2, 3};
 
-Outcome draw_outcome(RandomStream& random) {
-  const std::uint64_t draw = random.below(8);
-  if (draw < 5) return Outcome::ok;
-  return draw < 7 ? Outcome::indefinite : Outcome::fail;
+Outcome sample_outcome(RandomStream& random) {
+  const std::uint64_t sample = random.below(8);
+  if (sample < 5) return Outcome::ok;
+  return sample < 7 ? Outcome::indefinite : Outcome::fail;
 }
 
 std::vector<LogRecord> nonsense_records(RandomStream& random, std::uint64_t values) {
@@ -51,8 +51,8 @@ class Nonsense {
  private:
   void begin_one() {
     const std::int32_t process = random_.pick(std::span<const std::int32_t>(processes));
-    const std::uint64_t draw = random_.below(12);
-    if (draw < 5) {
+    const std::uint64_t sample = random_.below(12);
+    if (sample < 5) {
       std::vector<LogRecord> records = nonsense_records(random_, 0);
       for (LogRecord& record : records) record.value = static_cast<std::int64_t>(next_value_++);
       if (random_.chance({1, 4})) {
@@ -60,7 +60,7 @@ class Nonsense {
       } else {
         open_.push_back({script_.recorder().invoke_send(process, script_.tick(), records), OperationKind::send, records.size()});
       }
-    } else if (draw < 11) {
+    } else if (sample < 11) {
       open_.push_back({script_.recorder().invoke_poll(process, script_.tick(), random_.chance({1, 4})), OperationKind::poll, 0});
     } else {
       const OperationKind kind = random_.chance({1, 2}) ? OperationKind::assign : OperationKind::seek;
@@ -76,7 +76,7 @@ class Nonsense {
     const std::size_t chosen = random_.below(open_.size());
     const Open open = open_[chosen];
     open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(chosen));
-    const Outcome outcome = draw_outcome(random_);
+    const Outcome outcome = sample_outcome(random_);
     const Time now = script_.tick();
     HistoryRecorder& recorder = script_.recorder();
     if (open.kind == OperationKind::send || open.kind == OperationKind::txn) {
@@ -127,7 +127,7 @@ class Sound {
   void send() {
     const std::int32_t process = random_.pick(std::span<const std::int32_t>(processes));
     const auto p = static_cast<std::uint32_t>(random_.below(2));
-    const Outcome outcome = draw_outcome(random_);
+    const Outcome outcome = sample_outcome(random_);
     const bool appended = outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
     std::vector<At> records;
     const std::uint64_t count = 1 + random_.below(3);

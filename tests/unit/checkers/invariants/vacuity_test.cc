@@ -16,7 +16,7 @@ TEST_CASE("vacuity: counts what was done, and names what was never looked at") {
   script.poll(2, {{0, 10}});
   script.poll(2, {{0, 10}}, Outcome::indefinite);
   script.final_poll(2, {{0, 10}}, 2);
-  const Vacuity did = judge_log(script.history(), {}, {}).vacuity;
+  const Vacuity did = check_run_log(script.history(), {}, {}).vacuity;
   CHECK(did.operations == 7);
   CHECK(did.sends == 4);
   CHECK(did.polls == 3);
@@ -42,12 +42,12 @@ TEST_CASE("vacuity: a fault counts if an operation was under way in it; one that
     script.recorder().add_fault({"crash", "node 0", Time(begin), Time(end)});
   };
   fault(0ms, 500us);
-  CHECK(judge_log(script.history(), {}, {}).vacuity.faults_overlapping == 0);
+  CHECK(check_run_log(script.history(), {}, {}).vacuity.faults_overlapping == 0);
   fault(1ms, 1ms);
   fault(4500us, 4600us);
-  CHECK(judge_log(script.history(), {}, {}).vacuity.faults_overlapping == 2);
+  CHECK(check_run_log(script.history(), {}, {}).vacuity.faults_overlapping == 2);
   fault(6ms, 9ms);
-  const Vacuity did = judge_log(script.history(), {}, {}).vacuity;
+  const Vacuity did = check_run_log(script.history(), {}, {}).vacuity;
   CHECK(did.faults == 4);
   CHECK(did.faults_overlapping == 2);
 }

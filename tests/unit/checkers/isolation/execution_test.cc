@@ -91,7 +91,7 @@ struct Tally {
   std::uint32_t found = 0;
 };
 
-Tally judge(ConsistencyLevel level, bool serial) {
+Tally check(ConsistencyLevel level, bool serial) {
   RandomStream random = RandomSource(executions_seed).stream(to_string(level));
   Tally tally;
   for (std::uint32_t i = 0; i < executions; ++i) {
@@ -120,7 +120,7 @@ Tally judge(ConsistencyLevel level, bool serial) {
 TEST_CASE("transactions: what an execution explains is never invalid, and little of the rest is valid") {
   for (const auto& [level, serial] :
        {std::pair(ConsistencyLevel::snapshot_isolation, false), std::pair(ConsistencyLevel::serializable, true)}) {
-    const Tally tally = judge(level, serial);
+    const Tally tally = check(level, serial);
     INFO(to_string(level) << ": " << tally.explained << " explained, " << tally.found << " of " << tally.unexplained << " found");
     CHECK(tally.explained > executions / 10);
     CHECK(tally.unexplained > executions / 10);

@@ -104,8 +104,8 @@ TEST_CASE("transactions: a failed transaction of which nothing was read may be l
     });
     for (PlannedTransaction& transaction : plan.transactions) {
       const bool seen = std::any_of(transaction.operations.begin(), transaction.operations.end(), [&](const PlannedOperation& o) {
-        const std::pair place(o.key, o.value);
-        return std::count(read.begin(), read.end(), place) > 0 || std::count(written.begin(), written.end(), place) > 1;
+        const std::pair position(o.key, o.value);
+        return std::count(read.begin(), read.end(), position) > 0 || std::count(written.begin(), written.end(), position) > 1;
       });
       if (transaction.outcome == checkers::Outcome::fail && !seen) transaction.operations.clear();
     }

@@ -57,16 +57,16 @@ void NaiveTransactions::collect() {
   }
 }
 
-void NaiveTransactions::judge_lists() {
+void NaiveTransactions::check_lists() {
   std::set<std::uint32_t> keys;
   for (const Operation& o : operations_) keys.insert(o.key);
-  for (const std::uint32_t key : keys) judge_lists_of(key);
+  for (const std::uint32_t key : keys) check_lists_of(key);
   for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
-    if (ok(t)) judge_list_transaction(t);
+    if (ok(t)) check_list_transaction(t);
   }
 }
 
-void NaiveTransactions::judge_lists_of(std::uint32_t key) {
+void NaiveTransactions::check_lists_of(std::uint32_t key) {
   List longest;
   bool any = false;
   for (const Operation& o : operations_) {
@@ -155,7 +155,7 @@ void NaiveTransactions::list_edges(std::uint32_t key, const List& longest, bool 
   }
 }
 
-void NaiveTransactions::judge_list_transaction(std::uint32_t t) {
+void NaiveTransactions::check_list_transaction(std::uint32_t t) {
   std::vector<Operation> mine;
   for (const Operation& o : operations_) {
     if (o.transaction == t) mine.push_back(o);
@@ -192,7 +192,7 @@ void NaiveTransactions::judge_list_transaction(std::uint32_t t) {
   if (future) count("future-read");
 }
 
-void NaiveTransactions::judge_registers() {
+void NaiveTransactions::check_registers() {
   std::set<std::uint32_t> keys;
   std::set<std::pair<std::uint32_t, std::uint32_t>> garbage;
   std::set<std::pair<std::uint32_t, std::uint32_t>> aborted;
@@ -212,12 +212,12 @@ void NaiveTransactions::judge_registers() {
   for (std::size_t i = 0; i < garbage.size(); ++i) count("garbage-read");
   for (std::size_t i = 0; i < aborted.size(); ++i) count("G1a");
   for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
-    if (ok(t)) judge_register_transaction(t);
+    if (ok(t)) check_register_transaction(t);
   }
   for (const std::uint32_t key : keys) register_edges(key);
 }
 
-void NaiveTransactions::judge_register_transaction(std::uint32_t t) {
+void NaiveTransactions::check_register_transaction(std::uint32_t t) {
   std::vector<Operation> mine;
   for (const Operation& o : operations_) {
     if (o.transaction == t) mine.push_back(o);

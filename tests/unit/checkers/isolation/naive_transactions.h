@@ -25,9 +25,9 @@ class NaiveTransactions {
       : history_(history), options_(options), forced_(forced) {
     collect();
     if (options.workload == Workload::list_append) {
-      judge_lists();
+      check_lists();
     } else {
-      judge_registers();
+      check_registers();
     }
     add_order();
   }
@@ -77,12 +77,12 @@ class NaiveTransactions {
   }
 
   void collect();
-  void judge_lists();
-  void judge_lists_of(std::uint32_t key);
-  void judge_list_transaction(std::uint32_t t);
+  void check_lists();
+  void check_lists_of(std::uint32_t key);
+  void check_list_transaction(std::uint32_t t);
   void list_edges(std::uint32_t key, const List& longest, bool compatible);
-  void judge_registers();
-  void judge_register_transaction(std::uint32_t t);
+  void check_registers();
+  void check_register_transaction(std::uint32_t t);
   void register_edges(std::uint32_t key);
   std::set<std::pair<std::uint32_t, std::uint32_t>> forced_writers(std::uint32_t key) const;
   void add_order();

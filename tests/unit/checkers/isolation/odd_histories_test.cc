@@ -15,49 +15,49 @@ namespace {
 using checkers::Outcome;
 using VerdictOutcome = checkers::Verdict::Outcome;
 
-TransactionVerdict judge(const PlannedHistory& plan, Workload workload = Workload::list_append) {
+TransactionVerdict check(const PlannedHistory& plan, Workload workload = Workload::list_append) {
   TransactionOptions options;
   options.workload = workload;
   return check_transactions(build(plan), options);
 }
 
 TEST_CASE("transactions: an empty history and empty transactions are valid") {
-  CHECK(judge({}).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check({}).verdict.outcome == VerdictOutcome::valid);
   PlannedHistory plan;
   plan.add({});
   plan.add({.process = 1, .outcome = Outcome::fail});
   plan.add({.process = 2, .outcome = Outcome::indefinite});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::valid);
-  CHECK(judge(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::valid);
 }
 
 TEST_CASE("transactions: a value appended twice leaves its key undecided, and the others checked") {
   PlannedHistory plan;
   plan.add({.operations = {append(0, 1)}});
   plan.add({.process = 1, .operations = {append(0, 1), list(0, {1, 1})}});
-  const TransactionVerdict unknown = judge(plan);
+  const TransactionVerdict unknown = check(plan);
   CHECK(unknown.verdict.outcome == VerdictOutcome::unknown);
   CHECK(unknown.verdict.reason.find("written more than once") != std::string::npos);
   plan.add({.process = 2, .operations = {list(1, {9})}});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::invalid);
-  CHECK(judge(plan).verdict.count("garbage-read") == 1);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::invalid);
+  CHECK(check(plan).verdict.count("garbage-read") == 1);
 }
 
 TEST_CASE("transactions: operations of the other workload are not guessed at") {
   PlannedHistory plan;
   plan.add({.operations = {append(0, 1), write(1, 1), reg(1, 1)}});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::unknown);
-  CHECK(judge(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::unknown);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::unknown);
+  CHECK(check(plan, Workload::rw_register).verdict.outcome == VerdictOutcome::unknown);
 }
 
 TEST_CASE("transactions: an indefinite transaction took effect only if another one saw it") {
   PlannedHistory plan;
   plan.add({.outcome = Outcome::indefinite, .operations = {append(0, 1), append(1, 1)}});
   plan.add({.process = 1, .operations = {list(0, {}), list(1, {})}});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::valid);
   // Seen in one key, it counts in the other: a transaction that misses it there came before.
   plan.add({.process = 1, .operations = {list(0, {1}), list(1, {})}});
-  CHECK(judge(plan).verdict.count("G-single") == 1);
+  CHECK(check(plan).verdict.count("G-single") == 1);
 }
 
 TEST_CASE("transactions: an indefinite transaction may take effect after its end") {
@@ -65,9 +65,9 @@ TEST_CASE("transactions: an indefinite transaction may take effect after its end
   plan.add({.outcome = Outcome::indefinite, .operations = {append(0, 1)}});
   plan.add({.process = 1, .operations = {list(0, {})}});
   plan.add({.process = 1, .operations = {list(0, {1})}});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::valid);
   plan.transactions[0].outcome = Outcome::ok;
-  CHECK(judge(plan).verdict.count("G-single-realtime") == 1);
+  CHECK(check(plan).verdict.count("G-single-realtime") == 1);
 }
 
 TEST_CASE("transactions: without time there is no real-time order, but there are processes") {
@@ -105,7 +105,7 @@ TEST_CASE("transactions: one transaction of 100,000 operations costs no more tha
   PlannedHistory plan;
   plan.add(transaction);
   plan.add({.process = 1, .operations = {list(0, values)}});
-  const TransactionVerdict verdict = judge(plan);
+  const TransactionVerdict verdict = check(plan);
   CHECK(verdict.verdict.outcome == VerdictOutcome::valid);
 }
 
@@ -120,10 +120,10 @@ TEST_CASE("transactions: many readers of the last version before many writers ma
     plan.events.push_back({i, false});
   }
   for (std::uint32_t i = 0; i < 2 * many; ++i) plan.events.push_back({i, true});
-  CHECK(judge(plan).verdict.outcome == VerdictOutcome::valid);
+  CHECK(check(plan).verdict.outcome == VerdictOutcome::valid);
   plan.transactions[many + 7].operations.push_back(append(1, 1));
   plan.transactions[7].operations.push_back(list(1, {1}));
-  const TransactionVerdict verdict = judge(plan);
+  const TransactionVerdict verdict = check(plan);
   REQUIRE(verdict.cycles.size() == 1);
   CHECK(verdict.cycles[0].anomaly == "G-single");
   CHECK(verdict.cycles[0].steps.size() == 2);
@@ -138,7 +138,7 @@ TEST_CASE("transactions: one component of 10,000 transactions yields its shortes
     plan.events.push_back({i, false});
   }
   for (std::uint32_t i = 0; i < count; ++i) plan.events.push_back({i, true});
-  TransactionVerdict verdict = judge(plan);
+  TransactionVerdict verdict = check(plan);
   REQUIRE(verdict.cycles.size() == 1);
   CHECK(verdict.cycles[0].anomaly == "G2-item");
   CHECK(verdict.cycles[0].steps.size() == count);
@@ -146,7 +146,7 @@ TEST_CASE("transactions: one component of 10,000 transactions yields its shortes
   CHECK(cycle_dot(build(plan), verdict.cycles[0]).size() < 20'000);
   // A shortcut: transaction 9,000 misses the write of transaction 10 as well, which leaves a ring of 9,000 - 10 + 1.
   plan.transactions[9000].operations.push_back(list(10, {}));
-  verdict = judge(plan);
+  verdict = check(plan);
   REQUIRE(verdict.cycles.size() == 1);
   CHECK(verdict.cycles[0].steps.size() == 8991);
 }

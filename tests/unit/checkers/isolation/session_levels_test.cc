@@ -41,7 +41,7 @@ struct SessionHistory {
   }
 };
 
-SessionHistory draw_sessions(RandomStream& random) {
+SessionHistory sample_sessions(RandomStream& random) {
   const auto below = [&](std::uint32_t bound) { return static_cast<std::uint32_t>(random.below(bound)); };
   SessionHistory history{std::vector<SessionHistory::Entry>(3 + below(3))};
   for (std::uint32_t t = 1; t < history.size(); ++t) {
@@ -74,14 +74,14 @@ PlannedHistory plan_of_sessions(const SessionHistory& history) {
 
 class CommitOrders {
  public:
-  CommitOrders(const SessionHistory& history, ConsistencyLevel level) : history_(history), level_(level), place_(history.size()) {
-    std::iota(place_.begin(), place_.end(), 0u);
+  CommitOrders(const SessionHistory& history, ConsistencyLevel level) : history_(history), level_(level), position_(history.size()) {
+    std::iota(position_.begin(), position_.end(), 0u);
   }
 
   bool explain() {
     do {
       if (all_pairs(&CommitOrders::keeps_order) && all_pairs(&CommitOrders::keeps_axiom)) return true;
-    } while (std::next_permutation(place_.begin() + 1, place_.end()));
+    } while (std::next_permutation(position_.begin() + 1, position_.end()));
     return false;
   }
 
@@ -95,13 +95,13 @@ class CommitOrders {
     return true;
   }
 
-  bool keeps_order(std::uint32_t a, std::uint32_t b) const { return !history_.precedes(a, b) || place_[a] < place_[b]; }
+  bool keeps_order(std::uint32_t a, std::uint32_t b) const { return !history_.precedes(a, b) || position_[a] < position_[b]; }
 
   // No read of `reader` returns an older version than that of `other`, if `other` is visible to it.
   bool keeps_axiom(std::uint32_t other, std::uint32_t reader) const {
     for (std::size_t i = 0; i < history_.entries[reader].reads.size(); ++i) {
       const auto [key, source] = history_.entries[reader].reads[i];
-      if (history_.writes(other, key) && place_[other] > place_[source] && visible(other, reader, i)) return false;
+      if (history_.writes(other, key) && position_[other] > position_[source] && visible(other, reader, i)) return false;
     }
     return true;
   }
@@ -109,13 +109,13 @@ class CommitOrders {
   bool visible(std::uint32_t other, std::uint32_t reader, std::size_t read) const {
     if (level_ == ConsistencyLevel::strong_session_read_committed) return history_.reads_from(reader, other, read);
     if (level_ == ConsistencyLevel::strong_session_read_atomic) return history_.precedes(other, reader);
-    if (level_ == ConsistencyLevel::strong_session_serializable) return place_[other] < place_[reader];
+    if (level_ == ConsistencyLevel::strong_session_serializable) return position_[other] < position_[reader];
     for (std::uint32_t via = 1; via < history_.size(); ++via) {
       const bool conflicts =
-          place_[via] < place_[reader] && (history_.entries[via].written & history_.entries[reader].written) != 0;
+          position_[via] < position_[reader] && (history_.entries[via].written & history_.entries[reader].written) != 0;
       const bool seen = level_ == ConsistencyLevel::causal
                             ? history_.precedes(via, reader) && (via == other || visible(other, via, read))
-                            : place_[other] <= place_[via] && (conflicts || history_.precedes(via, reader));
+                            : position_[other] <= position_[via] && (conflicts || history_.precedes(via, reader));
       if (seen) return true;
     }
     return false;
@@ -123,7 +123,7 @@ class CommitOrders {
 
   const SessionHistory& history_;
   const ConsistencyLevel level_;
-  std::vector<std::uint32_t> place_;  // of each transaction in the order of commits
+  std::vector<std::uint32_t> position_;  // of each transaction in the order of commits
 };
 
 bool keeps_level(const SessionHistory& history, ConsistencyLevel level) {
@@ -141,7 +141,7 @@ TEST_CASE("session levels: a history is valid exactly if some order of commits k
     RandomStream random = RandomSource(1).stream(to_string(level));
     std::uint32_t valid = 0;
     for (std::uint32_t i = 0; i < session_histories; ++i) {
-      const SessionHistory history = draw_sessions(random);
+      const SessionHistory history = sample_sessions(random);
       const bool expected = CommitOrders(history, level).explain();
       valid += expected ? 1 : 0;
       if (keeps_level(history, level) == expected) continue;
@@ -157,7 +157,7 @@ TEST_CASE("session levels: a history is valid exactly if some order of commits k
 TEST_CASE("session levels: read uncommitted allows every read of a value that was written") {
   RandomStream random = RandomSource(1).stream("uncommitted");
   for (std::uint32_t i = 0; i < session_histories; ++i) {
-    const SessionHistory history = draw_sessions(random);
+    const SessionHistory history = sample_sessions(random);
     if (!keeps_level(history, ConsistencyLevel::strong_session_read_uncommitted)) FAIL(to_text(plan_of_sessions(history)));
   }
 }

@@ -26,7 +26,7 @@ void compare(const Samples& samples, const typename Samples::Model& model, std::
   constexpr bool has_shortcuts = Decidable<M> || Refinable<M>;
   int valid = 0;
   for (int i = 0; i < count; ++i) {
-    draw_history(samples, random, operations);
+    sample_history(samples, random, operations);
     const std::span<const OperationOf<M>> all(operations);
     const bool expected = Oracle<M>(model, all).linearizable();
     valid += expected ? 1 : 0;

@@ -21,7 +21,7 @@ void on_random_histories(const Samples& samples, std::string_view name, Relation
   RandomStream random = RandomSource(relation_seed).stream(name);
   std::vector<OperationOf<typename Samples::Model>> operations;
   for (int i = 0; i < relation_histories; ++i) {
-    draw_history(samples, random, operations);
+    sample_history(samples, random, operations);
     INFO("seed " << relation_seed << ", stream " << name << ", history " << i);
     relation(random, operations);
   }
@@ -111,7 +111,7 @@ void compare_with_search(const Samples& samples, const typename Samples::Model& 
   int fast = 0;
   int invalid = 0;
   for (int i = 0; i < relation_histories; ++i) {
-    draw_history(samples, random, operations, 9);
+    sample_history(samples, random, operations, 9);
     const std::span<const OperationOf<typename Samples::Model>> all(operations);
     const Result decided = check(model, all, verdict_only);
     const Result searched = check_model(model, all, Options{.witness_steps = 0, .fast_paths = false});

@@ -17,7 +17,7 @@ namespace faultline::linearizability {
 /// Generates `count` operations with random, partly overlapping intervals. Some are indefinite.
 /// Inputs and outputs are left empty.
 template <class Op>
-void draw_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent, std::vector<Op>& operations) {
+void sample_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent, std::vector<Op>& operations) {
   struct Event {
     std::uint64_t time;
     std::uint32_t operation;
@@ -48,11 +48,11 @@ void draw_intervals(RandomStream& random, std::size_t count, std::uint64_t indef
 
 /// Generates a history of the kind that `Samples` describes, using only `random`.
 template <class Samples>
-void draw_history(const Samples& samples, RandomStream& random, std::vector<OperationOf<typename Samples::Model>>& operations,
+void sample_history(const Samples& samples, RandomStream& random, std::vector<OperationOf<typename Samples::Model>>& operations,
                   std::size_t least = 3) {
   const std::size_t count = least + random.below(4);
   const std::uint64_t indefinite_percent = random.below(3) * 20;
-  draw_intervals(random, count, indefinite_percent, operations);
+  sample_intervals(random, count, indefinite_percent, operations);
   // Each operation takes effect at a moment that is sampled within its interval.
   std::array<std::pair<std::uint64_t, std::uint32_t>, 16> moments{};
   for (std::uint32_t i = 0; i < count; ++i) {
@@ -64,9 +64,9 @@ void draw_history(const Samples& samples, RandomStream& random, std::vector<Oper
   auto server = samples.server();
   for (std::uint32_t i = 0; i < count; ++i) {
     auto& operation = operations[moments[i].second];
-    operation.input = samples.draw_input(random, moments[i].second);
+    operation.input = samples.sample_input(random, moments[i].second);
     const bool happens = operation.ok() || random.below(2) == 0;
-    if (happens) operation.output = samples.answer(server, operation.input);
+    if (happens) operation.output = samples.respond(server, operation.input);
   }
   const std::uint64_t mistake = random.below(4);
   auto& one = operations[random.below(count)];
@@ -82,7 +82,7 @@ struct RegisterSamples {
   Value initial = nil;
 
   Value server() const { return initial; }
-  RegisterInput draw_input(RandomStream& random, std::uint32_t i) const {
+  RegisterInput sample_input(RandomStream& random, std::uint32_t i) const {
     RegisterInput input;
     input.kind = static_cast<RegisterInput::Kind>(random.below(cas ? 3 : 2));
     const auto value = static_cast<Value>(random.below(3));
@@ -91,7 +91,7 @@ struct RegisterSamples {
     if (input.kind == RegisterInput::Kind::cas) input.expected = expected;
     return input;
   }
-  RegisterOutput answer(Value& server, const RegisterInput& input) const {
+  RegisterOutput respond(Value& server, const RegisterInput& input) const {
     RegisterOutput output;
     if (input.kind == RegisterInput::Kind::read) output.value = server;
     if (input.kind == RegisterInput::Kind::cas) output.succeeded = server == input.expected;
@@ -110,7 +110,7 @@ struct MultiRegisterSamples {
   std::array<Value, 3> initial{nil, nil, nil};
 
   std::array<Value, 3> server() const { return initial; }
-  MultiRegisterInput draw_input(RandomStream& random, std::uint32_t) const {
+  MultiRegisterInput sample_input(RandomStream& random, std::uint32_t) const {
     MultiRegisterInput input;
     const std::size_t count = 1 + random.below(2);
     for (std::size_t i = 0; i < count; ++i) {
@@ -123,7 +123,7 @@ struct MultiRegisterSamples {
     }
     return input;
   }
-  MultiRegisterOutput answer(std::array<Value, 3>& server, const MultiRegisterInput& input) const {
+  MultiRegisterOutput respond(std::array<Value, 3>& server, const MultiRegisterInput& input) const {
     MultiRegisterOutput output;
     for (const auto& access : input.accesses) {
       if (access.write) server[access.key] = access.value;
@@ -142,7 +142,7 @@ struct KvSamples {
   std::array<std::string, 2> initial{};
 
   std::array<std::string, 2> server() const { return initial; }
-  KvInput draw_input(RandomStream& random, std::uint32_t) const {
+  KvInput sample_input(RandomStream& random, std::uint32_t) const {
     KvInput input;
     input.kind = static_cast<KvInput::Kind>(random.below(3));
     input.key = random.below(4) == 0 ? 1 : 0;
@@ -150,7 +150,7 @@ struct KvSamples {
     if (input.kind != KvInput::Kind::get) input.value = letter;
     return input;
   }
-  KvOutput answer(std::array<std::string, 2>& server, const KvInput& input) const {
+  KvOutput respond(std::array<std::string, 2>& server, const KvInput& input) const {
     std::string& value = server[input.key];
     if (input.kind == KvInput::Kind::get) return {value};
     value = input.kind == KvInput::Kind::put ? input.value : value + input.value;
@@ -166,13 +166,13 @@ struct MutexSamples {
   bool check_owner = false;
 
   std::int32_t server() const { return -1; }
-  MutexInput draw_input(RandomStream& random, std::uint32_t) const {
+  MutexInput sample_input(RandomStream& random, std::uint32_t) const {
     MutexInput input;
     input.kind = static_cast<MutexInput::Kind>(random.below(2));
     input.owner = static_cast<std::int32_t>(random.below(2));
     return input;
   }
-  MutexOutput answer(std::int32_t& server, const MutexInput& input) const {
+  MutexOutput respond(std::int32_t& server, const MutexInput& input) const {
     const std::int32_t owner = check_owner ? input.owner : 0;
     if (input.kind == MutexInput::Kind::acquire) {
       const bool granted = server == -1;
@@ -192,7 +192,7 @@ struct SetSamples {
   bool only_adds = false;
 
   std::array<bool, 8> server() const { return {}; }
-  SetInput draw_input(RandomStream& random, std::uint32_t i) const {
+  SetInput sample_input(RandomStream& random, std::uint32_t i) const {
     using Kind = SetInput::Kind;
     SetInput input;
     const auto kind = static_cast<Kind>(random.below(reads ? 4 : 3));
@@ -201,7 +201,7 @@ struct SetSamples {
     if (input.kind != Kind::read) input.element = only_adds ? i : element;
     return input;
   }
-  SetOutput answer(std::array<bool, 8>& server, const SetInput& input) const {
+  SetOutput respond(std::array<bool, 8>& server, const SetInput& input) const {
     SetOutput output;
     if (input.kind == SetInput::Kind::read) {
       for (std::size_t i = 0; i < server.size(); ++i) {
@@ -213,7 +213,7 @@ struct SetSamples {
     bool& present = server[static_cast<std::size_t>(input.element)];
     const bool yes = input.kind == SetInput::Kind::add ? !present : present;
     const bool told = input.kind == SetInput::Kind::contains || input.element == 1;
-    if (told) output.answer = yes ? SetOutput::Answer::yes : SetOutput::Answer::no;
+    if (told) output.result = yes ? SetOutput::Reply::yes : SetOutput::Reply::no;
     if (input.kind != SetInput::Kind::contains) present = input.kind == SetInput::Kind::add;
     return output;
   }
@@ -227,7 +227,7 @@ struct SetSamples {
         output.elements.push_back(element);
       }
     } else if (!only_adds) {
-      output.answer = random.below(2) == 0 ? SetOutput::Answer::yes : SetOutput::Answer::no;
+      output.result = random.below(2) == 0 ? SetOutput::Reply::yes : SetOutput::Reply::no;
     }
   }
 };
@@ -238,14 +238,14 @@ struct SequenceSamples {
   bool distinct = true;
 
   std::vector<Value> server() const { return {}; }
-  QueueInput draw_input(RandomStream& random, std::uint32_t i) const {
+  QueueInput sample_input(RandomStream& random, std::uint32_t i) const {
     QueueInput input;
     input.kind = static_cast<QueueInput::Kind>(random.below(2));
     const auto value = static_cast<Value>(random.below(2));
     if (input.kind == QueueInput::Kind::put) input.value = distinct ? i : value;
     return input;
   }
-  QueueOutput answer(std::vector<Value>& server, const QueueInput& input) const {
+  QueueOutput respond(std::vector<Value>& server, const QueueInput& input) const {
     if (input.kind == QueueInput::Kind::put) {
       server.push_back(input.value);
       return {};
@@ -268,7 +268,7 @@ struct LogSamples {
   bool distinct = true;
 
   std::vector<Value> server() const { return {}; }
-  LogInput draw_input(RandomStream& random, std::uint32_t i) const {
+  LogInput sample_input(RandomStream& random, std::uint32_t i) const {
     LogInput input;
     input.kind = static_cast<LogInput::Kind>(random.below(2));
     const auto number = static_cast<std::int64_t>(random.below(3));
@@ -276,7 +276,7 @@ struct LogSamples {
     if (input.kind == LogInput::Kind::read && offsets) input.from = number;
     return input;
   }
-  LogOutput answer(std::vector<Value>& server, const LogInput& input) const {
+  LogOutput respond(std::vector<Value>& server, const LogInput& input) const {
     LogOutput output;
     if (input.kind == LogInput::Kind::append) {
       if (offsets && input.value % 2 == 0) output.offset = static_cast<std::int64_t>(server.size());
@@ -310,7 +310,7 @@ struct ZnodeSamples {
   };
   // The server's state holds the paths /a and /a/b.
   std::array<Node, 2> server() const { return {}; }
-  ZnodeInput draw_input(RandomStream& random, std::uint32_t) const {
+  ZnodeInput sample_input(RandomStream& random, std::uint32_t) const {
     ZnodeInput input;
     input.kind = static_cast<ZnodeInput::Kind>(random.below(6));
     input.path = random.below(3) == 0 ? "/a/b" : "/a";
@@ -320,7 +320,7 @@ struct ZnodeSamples {
     if (input.kind == ZnodeInput::Kind::remove || input.kind == ZnodeInput::Kind::set) input.version = version;
     return input;
   }
-  ZnodeOutput answer(std::array<Node, 2>& server, const ZnodeInput& input) const {
+  ZnodeOutput respond(std::array<Node, 2>& server, const ZnodeInput& input) const {
     using Kind = ZnodeInput::Kind;
     using Error = ZnodeOutput::Error;
     const bool child = input.path == "/a/b";

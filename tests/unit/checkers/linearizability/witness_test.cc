@@ -21,7 +21,7 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
   std::vector<OperationOf<M>> operations;
   int cuts = 0;
   for (int n = 0; n < histories; ++n) {
-    draw_history(samples, random, operations);
+    sample_history(samples, random, operations);
     if constexpr (Partitioned<M>) {  // a witness is of one object
       const auto object = model.partition(operations.front().input);
       std::erase_if(operations, [&](const OperationOf<M>& operation) { return model.partition(operation.input) != object; });

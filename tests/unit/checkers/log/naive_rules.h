@@ -29,18 +29,18 @@ class NaiveRules {
 
   std::map<std::string, std::uint64_t> counts() {
     collect();
-    judge_keys();
-    judge_recency();
-    judge_exact_ends();
-    judge_claims();
-    judge_ownership();
-    judge_commits();
-    judge_fetches();
-    for (const std::string& group : promises_.exactly_once_groups) judge_processing(group);
-    judge_sequences();
-    judge_torn();
-    judge_beyond_lso();
-    for (const RetentionPolicy& policy : promises_.retention) judge_retention(policy);
+    check_keys();
+    check_recency();
+    check_exact_ends();
+    check_claims();
+    check_ownership();
+    check_commits();
+    check_fetches();
+    for (const std::string& group : promises_.exactly_once_groups) check_processing(group);
+    check_sequences();
+    check_torn();
+    check_beyond_lso();
+    for (const RetentionPolicy& policy : promises_.retention) check_retention(policy);
     std::erase_if(counts_, [](const auto& entry) { return entry.second == 0; });
     return counts_;
   }
@@ -60,18 +60,18 @@ class NaiveRules {
       for (const LogRecord& record : history_.sent_by(operation)) writer_[key_of(record)] = &operation;
       for (const LogRecord& record : history_.polled_by(operation)) {
         if (ok(operation)) readers_[key_of(record)].push_back(&operation);
-        add_place(record);
+        add_position(record);
       }
     }
     for (const LogOperation& operation : history_.operations) {
       if (!committed(operation)) continue;
-      for (const LogRecord& record : history_.sent_by(operation)) add_place(record);
+      for (const LogRecord& record : history_.sent_by(operation)) add_position(record);
     }
   }
-  void add_place(const LogRecord& record) {
+  void add_position(const LogRecord& record) {
     if (record.offset == no_offset) return;
     log_[record.partition.value()][record.offset].insert(record.value);
-    places_[key_of(record)].insert(record.offset);
+    positions_[key_of(record)].insert(record.offset);
   }
   bool committed(const LogOperation& operation) const {
     if (operation.outcome != Outcome::indefinite) return ok(operation);
@@ -84,8 +84,8 @@ class NaiveRules {
   }
   // Returns the rank of a value's first offset, or -1.
   std::int64_t first_rank(Key value) const {
-    const auto found = places_.find(value);
-    return found == places_.end() ? -1 : rank(value.first, *found->second.begin());
+    const auto found = positions_.find(value);
+    return found == positions_.end() ? -1 : rank(value.first, *found->second.begin());
   }
   const RetentionPolicy* policy(std::uint32_t partition) const {
     for (const RetentionPolicy& policy : promises_.retention) {
@@ -93,12 +93,12 @@ class NaiveRules {
     }
     return nullptr;
   }
-  bool owed(std::uint32_t partition, std::int64_t offset) const {
+  bool required(std::uint32_t partition, std::int64_t offset) const {
     const RetentionPolicy* found = policy(partition);
     return found == nullptr || (!found->compact && offset >= found->log_start);
   }
 
-  void judge_keys() {
+  void check_keys() {
     if (!promises_.key_order) return;
     std::map<std::tuple<std::int32_t, std::uint32_t, std::int64_t>, std::int64_t> last;
     for (const LogOperation& operation : history_.operations) {
@@ -137,11 +137,11 @@ class NaiveRules {
         if (!ok(operation)) continue;
         for (const LogRecord& record : polled) {
           if (record.partition.value() != partition) continue;
-          const auto places = places_.find(key_of(record));
+          const auto positions = positions_.find(key_of(record));
           if (record.offset != no_offset) {
             result = {rank(partition, record.offset) + 1, event};
-          } else if (places != places_.end()) {
-            result = {rank(partition, *places->second.begin()) + 1, event};
+          } else if (positions != positions_.end()) {
+            result = {rank(partition, *positions->second.begin()) + 1, event};
           }
         }
       }
@@ -153,16 +153,16 @@ class NaiveRules {
   bool misses(const LogOperation& poll, std::uint32_t partition, std::int64_t next) const {
     const auto log = log_.find(partition);
     if (log == log_.end() || next >= static_cast<std::int64_t>(log->second.size())) return false;
-    const auto place = std::next(log->second.begin(), next);
+    const auto iterator = std::next(log->second.begin(), next);
     const auto polled = history_.polled_by(poll);
     const bool returned =
         std::any_of(polled.begin(), polled.end(), [&](const LogRecord& record) { return record.partition.value() == partition; });
-    if (returned || !owed(partition, place->first) || place->second.size() != 1) return false;
-    const auto writer = writer_.find({partition, *place->second.begin()});
+    if (returned || !required(partition, iterator->first) || iterator->second.size() != 1) return false;
+    const auto writer = writer_.find({partition, *iterator->second.begin()});
     return writer != writer_.end() && ok(*writer->second) && before(*writer->second, poll);
   }
 
-  void judge_recency() {
+  void check_recency() {
     if (!promises_.recency_bound) return;
     std::set<std::tuple<std::int32_t, std::uint32_t, std::uint32_t>> reported;
     for (const LogOperation& late : history_.operations) {
@@ -181,22 +181,22 @@ class NaiveRules {
     counts_[std::string(anomaly::stale_read)] += reported.size();
   }
 
-  void judge_exact_ends() {
+  void check_exact_ends() {
     if (!promises_.recency_bound) return;
     for (const LogOperation& read : history_.operations) {
       if (!ok(read) || read.end_offset == no_offset) continue;
       bool stale = false;
-      for (const auto& [value, places] : places_) {
+      for (const auto& [value, positions] : positions_) {
         const auto writer = writer_.find(value);
         if (value.first != read.end_partition.value() || writer == writer_.end() || !ok(*writer->second)) continue;
         stale =
-            stale || (*places.rbegin() >= read.end_offset && read.invoked - writer->second->completed > *promises_.recency_bound);
+            stale || (*positions.rbegin() >= read.end_offset && read.invoked - writer->second->completed > *promises_.recency_bound);
       }
       count(anomaly::stale_read, stale);
     }
   }
 
-  void judge_claims() {
+  void check_claims() {
     std::map<std::tuple<std::uint32_t, std::int32_t, std::uint32_t>, std::set<std::int32_t>> owners;
     for (const LogOperation& operation : history_.operations) {
       if (operation.kind != OperationKind::rebalance || !ok(operation)) continue;
@@ -244,7 +244,7 @@ class NaiveRules {
     return wanted && !owned;
   }
 
-  void judge_ownership() {
+  void check_ownership() {
     if (!promises_.ownership_bound) return;
     for (std::uint32_t group = 1; group < history_.groups.size(); ++group) {
       std::set<Time> changes;
@@ -272,7 +272,7 @@ class NaiveRules {
     }
   }
 
-  void judge_commits() {
+  void check_commits() {
     for (const LogOperation& commit : history_.operations) {
       if (commit.kind != OperationKind::commit || !ok(commit) || details(commit).group == 0) continue;
       const bool zombie = std::any_of(history_.operations.begin(), history_.operations.end(), [&](const LogOperation& other) {
@@ -323,7 +323,7 @@ class NaiveRules {
     return false;
   }
 
-  void judge_fetches() {
+  void check_fetches() {
     for (const LogOperation& fetch : history_.operations) {
       if (fetch.kind != OperationKind::offset_fetch || !ok(fetch) || details(fetch).group == 0) continue;
       for (const LogRecord& found : history_.records_of(fetch)) {
@@ -344,12 +344,12 @@ class NaiveRules {
     for (const LogRecord& record : history_.sent_by(transaction)) {
       const Op last = final_read(record.partition.value());
       if (last == nullptr || !last->read_committed || record.offset == no_offset) continue;
-      if (owed(record.partition.value(), record.offset) && record.offset < last->end_offset) return true;
+      if (required(record.partition.value(), record.offset) && record.offset < last->end_offset) return true;
     }
     return false;
   }
 
-  void judge_processing(const std::string& group) {
+  void check_processing(const std::string& group) {
     std::map<Key, std::set<Op>> processed;  // by committed transactions
     std::set<Key> perhaps;
     std::map<std::uint32_t, std::int64_t> first;
@@ -370,12 +370,12 @@ class NaiveRules {
       }
     }
     for (const auto& [value, by] : processed)
-      count(anomaly::processed_twice, by.size() > 1 && !(places_.contains(value) && places_.at(value).size() > 1));
-    for (const auto& [value, places] : places_) {
+      count(anomaly::processed_twice, by.size() > 1 && !(positions_.contains(value) && positions_.at(value).size() > 1));
+    for (const auto& [value, positions] : positions_) {
       const auto writer = writer_.find(value);
       if (writer == writer_.end() || !committed(*writer->second) || processed.contains(value) || perhaps.contains(value))
         continue;
-      if (!last.contains(value.first) || !owed(value.first, *places.begin())) continue;
+      if (!last.contains(value.first) || !required(value.first, *positions.begin())) continue;
       if (shadowed(value)) continue;
       const std::int64_t at = first_rank(value);
       count(anomaly::never_processed, at >= first[value.first] && at <= last[value.first]);
@@ -383,14 +383,14 @@ class NaiveRules {
   }
   // Returns whether the value shares its first offset with another value, so that the offset's real
   // contents are unknown.
-  bool shadowed(Key value) const { return log_.at(value.first).at(*places_.at(value).begin()).size() > 1; }
+  bool shadowed(Key value) const { return log_.at(value.first).at(*positions_.at(value).begin()).size() > 1; }
 
   struct Numbered {
     std::int16_t epoch = 0;
     std::int32_t sequence = 0;
   };
 
-  void judge_sequences() {
+  void check_sequences() {
     std::map<std::pair<std::uint32_t, std::int64_t>, std::map<std::int64_t, Numbered>> producers;
     std::set<std::pair<std::uint32_t, std::int64_t>> told;
     for (const LogOperation& operation : history_.operations) {
@@ -432,7 +432,7 @@ class NaiveRules {
     return last;
   }
 
-  void judge_torn() {
+  void check_torn() {
     for (const LogOperation& txn : history_.operations) {
       if (txn.kind != OperationKind::txn || txn.outcome != Outcome::indefinite) continue;
       std::uint32_t seen = no_event;
@@ -446,8 +446,8 @@ class NaiveRules {
         const RetentionPolicy* found = policy(record.partition.value());
         const bool may_be_gone = found != nullptr && (found->log_start > 0 || found->compact);
         if (readers_.contains(key_of(record)) || last == nullptr || may_be_gone) continue;
-        const auto places = places_.find(key_of(record));
-        const bool below = places != places_.end() && *places->second.begin() < last->end_offset;
+        const auto positions = positions_.find(key_of(record));
+        const bool below = positions != positions_.end() && *positions->second.begin() < last->end_offset;
         if (last->read_committed && !below) continue;
         torn = torn || seen < last->invoke_index;
       }
@@ -455,7 +455,7 @@ class NaiveRules {
     }
   }
 
-  void judge_beyond_lso() {
+  void check_beyond_lso() {
     for (const LogOperation& read : history_.operations) {
       if (!ok(read) || !read.read_committed) continue;
       for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
@@ -470,11 +470,11 @@ class NaiveRules {
           if (txn.kind != OperationKind::txn || !ok(txn) || read.completion_index >= decided) continue;
           for (const LogRecord& record : history_.sent_by(txn)) {
             if (record.partition.value() != p) continue;
-            const auto places = places_.find(key_of(record));
+            const auto positions = positions_.find(key_of(record));
             if (record.offset != no_offset) {
               beyond = beyond || record.offset <= reached;
-            } else if (places != places_.end() && places->second.size() == 1) {
-              beyond = beyond || *places->second.begin() <= reached;
+            } else if (positions != positions_.end() && positions->second.size() == 1) {
+              beyond = beyond || *positions->second.begin() <= reached;
             }
           }
         }
@@ -527,14 +527,14 @@ class NaiveRules {
       const auto writer = writer_.find(held.value);
       held.failed = writer != writer_.end() && writer->second->outcome == Outcome::fail;
       held.settled = writer != writer_.end() && ok(*writer->second) && writer->second->completion_index < first_final;
-      held.placed = places_.contains(held.value);
-      if (held.placed) held.offset = *places_.at(held.value).begin();
+      held.placed = positions_.contains(held.value);
+      if (held.placed) held.offset = *positions_.at(held.value).begin();
       result.push_back(held);
     }
     return result;
   }
 
-  void judge_retention(const RetentionPolicy& policy) {
+  void check_retention(const RetentionPolicy& policy) {
     const std::uint32_t p = policy.partition.value();
     const Op last = final_read(p);
     if (last == nullptr) return;
@@ -542,17 +542,17 @@ class NaiveRules {
     for (const Held& held : all) {
       if (!held.placed || !held.settled) continue;
       const Duration age = last->invoked - held.written.value_or(Time{});
-      std::int64_t behind = 0;
+      std::int64_t following = 0;
       bool sizes_known = true;
       bool is_last = true;
       for (const Held& other : all) {
         const bool later = other.placed ? other.offset > held.offset : !other.failed;
-        if (other.placed && later) behind += other.bytes;
+        if (other.placed && later) following += other.bytes;
         if (other.placed && later) sizes_known = sizes_known && other.bytes > 0;
         if (later && other.key == held.key) is_last = false;
       }
-      const bool gone_tombstone_behind = last_is_gone_tombstone(all, held);
-      const bool by_size = policy.retention_bytes && (!sizes_known || behind >= *policy.retention_bytes);
+      const bool gone_tombstone_after = last_is_gone_tombstone(all, held);
+      const bool by_size = policy.retention_bytes && (!sizes_known || following >= *policy.retention_bytes);
       const bool by_time = policy.retention && age > *policy.retention;
       count(anomaly::deleted_early,
             held.offset < policy.log_start && held.offset >= policy.deleted_below && !by_size && !by_time);
@@ -560,7 +560,7 @@ class NaiveRules {
       count(anomaly::key_lost, is_last && !held.returned && !held.tombstone);
       count(anomaly::tombstone_lost, is_last && !held.returned && held.tombstone && age <= policy.delete_retention);
       count(anomaly::compacted_early, !is_last && !held.returned && age <= policy.min_compaction_lag);
-      count(anomaly::key_resurrected, !is_last && held.returned && gone_tombstone_behind);
+      count(anomaly::key_resurrected, !is_last && held.returned && gone_tombstone_after);
     }
   }
 
@@ -580,7 +580,7 @@ class NaiveRules {
   std::map<Key, Op> writer_;
   std::map<Key, std::vector<Op>> readers_;  // ok operations only
   std::map<std::uint32_t, std::map<std::int64_t, std::set<std::int64_t>>> log_;
-  std::map<Key, std::set<std::int64_t>> places_;
+  std::map<Key, std::set<std::int64_t>> positions_;
   std::map<std::string, std::uint64_t> counts_;
 };
 

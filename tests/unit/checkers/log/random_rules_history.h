@@ -66,9 +66,9 @@ class NonsenseRules {
   // Values increase in send order, and are even in partition 0 and odd in partition 1. So a value
   // determines its true offset.
   std::int64_t true_offset(const LogRecord& record) const {
-    const std::int64_t place = record.value / 2;
+    const std::int64_t position = record.value / 2;
     const bool swapped = swaps_ && record.partition.value() == 0;
-    return (swapped ? place ^ 1 : place) + static_cast<std::int64_t>(shift_[record.partition.value()]);
+    return (swapped ? position ^ 1 : position) + static_cast<std::int64_t>(shift_[record.partition.value()]);
   }
   std::int64_t told_offset(const LogRecord& record) {
     const bool told = random_.chance({4, 5});
@@ -165,10 +165,10 @@ class NonsenseRules {
     const std::size_t chosen = random_.below(open_.size());
     const Open open = open_[chosen];
     open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(chosen));
-    const std::uint64_t draw = random_.below(8);
+    const std::uint64_t sample = random_.below(8);
     checkers::Outcome outcome = checkers::Outcome::ok;
-    if (draw == 6) outcome = checkers::Outcome::indefinite;
-    if (draw == 7) outcome = checkers::Outcome::fail;
+    if (sample == 6) outcome = checkers::Outcome::indefinite;
+    if (sample == 7) outcome = checkers::Outcome::fail;
     std::vector<std::int64_t> offsets;
     for (const LogRecord& record : open.sent) offsets.push_back(told_offset(record));
     if (open.kind == Kind::txn && random_.chance({1, 2})) {

@@ -148,10 +148,10 @@ std::uint64_t steps_of(const std::function<void(const LogCheck&)>& rule, const L
   LogPromises promises;
   promises.ownership_bound = 1ms;
   checkers::FindingList found(promises.tolerated, 1);
-  const std::vector<std::int64_t> owed_from = owed_offsets(history, promises);
+  const std::vector<std::int64_t> required_from = required_offsets(history, promises);
   std::vector<std::string> doubts;
   std::uint64_t steps = 0;
-  rule({history, model, promises, owed_from, found, doubts, &steps});
+  rule({history, model, promises, required_from, found, doubts, &steps});
   return steps;
 }
 

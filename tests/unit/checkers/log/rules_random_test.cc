@@ -39,7 +39,7 @@ struct NaiveDependencies {
     const std::size_t count = history.operations.size();
     ww = wr = rw = process = realtime = Graph(count, std::vector<bool>(count, false));
     const checkers::LogModel model = checkers::build_log_model(history);
-    const auto place = [&](std::uint32_t record) { return model.values[model.value_rows[record]].first_index; };
+    const auto position = [&](std::uint32_t record) { return model.values[model.value_rows[record]].first_index; };
     for (std::size_t a = 0; a < count; ++a) {
       for (std::size_t b = 0; b < count; ++b) {
         if (a == b || !takes_part(history, model, a) || !takes_part(history, model, b)) continue;
@@ -53,7 +53,7 @@ struct NaiveDependencies {
         for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
           for (std::uint32_t s = later.begin; s < later.end; ++s) {
             if (history.records[r].partition != history.records[s].partition) continue;
-            if (place(r) != checkers::no_row && place(s) != checkers::no_row && place(r) < place(s)) ww[a][b] = true;
+            if (position(r) != checkers::no_row && position(s) != checkers::no_row && position(r) < position(s)) ww[a][b] = true;
           }
           for (const LogRecord& record : history.polled_by(to)) {
             const bool same = record.partition == history.records[r].partition && record.value == history.records[r].value;
@@ -61,9 +61,9 @@ struct NaiveDependencies {
           }
         }
         for (std::uint32_t s = later.begin; s < later.end; ++s) {
-          if (from.outcome != Outcome::ok || from.end_offset == no_offset || place(s) == checkers::no_row) continue;
+          if (from.outcome != Outcome::ok || from.end_offset == no_offset || position(s) == checkers::no_row) continue;
           const std::uint32_t p = history.records[s].partition.value();
-          if (p == from.end_partition.value() && model.at_index(p, place(s)).offset >= from.end_offset) rw[a][b] = true;
+          if (p == from.end_partition.value() && model.at_index(p, position(s)).offset >= from.end_offset) rw[a][b] = true;
         }
       }
     }
@@ -88,14 +88,14 @@ bool has_conflicts(const checkers::LogHistory& history) { return !checkers::buil
 
 TEST_CASE("log rules: agree with the definitions on 200,000 random histories, and every anomaly occurs in them") {
   std::map<std::string, std::uint64_t> histories_with;
-  std::uint64_t judged = 0;
-  for (std::uint64_t seed = 0; judged < 200000; ++seed) {
+  std::uint64_t checked = 0;
+  for (std::uint64_t seed = 0; checked < 200000; ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const checkers::LogHistory history = NonsenseRules(random).run();
     const LogPromises promises = random_promises(random);
     const checkers::Verdict verdict = check_log_rules(history, promises);
     if (has_conflicts(history)) continue;
-    ++judged;
+    ++checked;
     const auto expected = NaiveRules(history, promises).counts();
     for (const auto& [name, count] : expected) ++histories_with[name];
     if (counts_of(verdict) == expected) continue;

@@ -9,11 +9,11 @@ using namespace faultline::checkers;
 namespace {
 
 // Operations one after the other, a millisecond an event, on partitions t-0 and t-1.
-struct Story {
+struct Trace {
   checkers::HistoryRecorder recorder;
   Time now{};
 
-  Story() {
+  Trace() {
     recorder.partition("t-0");
     recorder.partition("t-1");
   }
@@ -54,8 +54,8 @@ struct Story {
     recorder.complete_listing(id, tick(), Outcome::ok, owned);
   }
   void commit(std::int32_t process, std::int32_t generation, std::int64_t offset, Outcome outcome = Outcome::ok) {
-    const std::vector<LogRecord> place{at(offset, 0)};
-    const OperationId id = recorder.invoke_positioning(OperationKind::commit, process, tick(), place);
+    const std::vector<LogRecord> position{at(offset, 0)};
+    const OperationId id = recorder.invoke_positioning(OperationKind::commit, process, tick(), position);
     recorder.set_group(id, "g", generation);
     recorder.complete(id, tick(), outcome);
   }
@@ -64,11 +64,11 @@ struct Story {
     recorder.set_group(id, "g");
     recorder.complete_listing(id, tick(), Outcome::ok, std::vector<LogRecord>{at(offset, 0)});
   }
-  checkers::Verdict judge(const LogPromises& promises = {}) const { return check_log_rules(recorder.history(), promises); }
+  checkers::Verdict check(const LogPromises& promises = {}) const { return check_log_rules(recorder.history(), promises); }
 };
 
-void has_only(const Story& story, std::string_view name, const LogPromises& promises = {}) {
-  const checkers::Verdict verdict = story.judge(promises);
+void has_only(const Trace& trace, std::string_view name, const LogPromises& promises = {}) {
+  const checkers::Verdict verdict = trace.check(promises);
   INFO((verdict.findings.empty() ? std::string("nothing")
                                  : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::invalid);
@@ -77,8 +77,8 @@ void has_only(const Story& story, std::string_view name, const LogPromises& prom
   CHECK_FALSE(verdict.findings[0].sentence.empty());
 }
 
-void is_valid(const Story& story, const LogPromises& promises = {}) {
-  const checkers::Verdict verdict = story.judge(promises);
+void is_valid(const Trace& trace, const LogPromises& promises = {}) {
+  const checkers::Verdict verdict = trace.check(promises);
   INFO((verdict.findings.empty() ? std::string() : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::valid);
   CHECK(verdict.counts.empty());
@@ -94,119 +94,119 @@ RecordAttributes numbered(std::int16_t epoch, std::int32_t sequence) {
 TEST_CASE("log rules: key-reordered: records of one key and one producer lie the other way round") {
   LogPromises promises;
   promises.key_order = true;
-  Story story;
-  story.send(1, Story::at(1, 10), Outcome::ok, keyed(7));
-  story.send(1, Story::at(0, 11), Outcome::ok, keyed(7));
-  has_only(story, anomaly::key_reordered, promises);
-  Story other_key;
-  other_key.send(1, Story::at(1, 10), Outcome::ok, keyed(7));
-  other_key.send(1, Story::at(0, 11), Outcome::ok, keyed(8));
+  Trace trace;
+  trace.send(1, Trace::at(1, 10), Outcome::ok, keyed(7));
+  trace.send(1, Trace::at(0, 11), Outcome::ok, keyed(7));
+  has_only(trace, anomaly::key_reordered, promises);
+  Trace other_key;
+  other_key.send(1, Trace::at(1, 10), Outcome::ok, keyed(7));
+  other_key.send(1, Trace::at(0, 11), Outcome::ok, keyed(8));
   is_valid(other_key, promises);
 }
 
 TEST_CASE("log rules: stale-read: a consumer polls for longer than the bound and is not given what was acknowledged") {
   LogPromises promises;
   promises.recency_bound = 4ms;
-  Story story;
-  story.send(1, Story::at(0, 10));
-  story.poll(2, {Story::at(0, 10)});
-  story.send(1, Story::at(1, 11));
-  story.poll(2, {});
-  story.poll(2, {});
-  is_valid(story, promises);
-  story.poll(2, {});
-  has_only(story, anomaly::stale_read, promises);
+  Trace trace;
+  trace.send(1, Trace::at(0, 10));
+  trace.poll(2, {Trace::at(0, 10)});
+  trace.send(1, Trace::at(1, 11));
+  trace.poll(2, {});
+  trace.poll(2, {});
+  is_valid(trace, promises);
+  trace.poll(2, {});
+  has_only(trace, anomaly::stale_read, promises);
 }
 
 TEST_CASE("log rules: write-stall: a partition takes no write for longer than the bound, though there are some to take") {
   LogPromises promises;
   promises.write_bound = 3ms;
-  Story story;
-  story.send(1, Story::at(0, 10));
-  story.poll(2, {Story::at(0, 10)});
-  story.poll(2, {});
-  story.send(1, Story::at(no_offset, 11), Outcome::fail);
-  story.send(1, Story::at(1, 12));
-  is_valid(story, promises);  // no client wrote before, and 3 ms is not longer
-  story.send(1, Story::at(no_offset, 13), Outcome::fail);
-  story.send(1, Story::at(0, 14, 1));
-  is_valid(story, promises);
-  story.send(1, Story::at(no_offset, 15), Outcome::fail);
-  has_only(story, anomaly::write_stall, promises);
-  story.send(1, Story::at(2, 16));
-  has_only(story, anomaly::write_stall, promises);  // told once
+  Trace trace;
+  trace.send(1, Trace::at(0, 10));
+  trace.poll(2, {Trace::at(0, 10)});
+  trace.poll(2, {});
+  trace.send(1, Trace::at(no_offset, 11), Outcome::fail);
+  trace.send(1, Trace::at(1, 12));
+  is_valid(trace, promises);  // no client wrote before, and 3 ms is not longer
+  trace.send(1, Trace::at(no_offset, 13), Outcome::fail);
+  trace.send(1, Trace::at(0, 14, 1));
+  is_valid(trace, promises);
+  trace.send(1, Trace::at(no_offset, 15), Outcome::fail);
+  has_only(trace, anomaly::write_stall, promises);
+  trace.send(1, Trace::at(2, 16));
+  has_only(trace, anomaly::write_stall, promises);  // told once
 }
 
 TEST_CASE("log rules: write-stall: of sends that overlap, the time runs from the last acknowledgement") {
   LogPromises promises;
   promises.write_bound = 3ms;
-  Story story;
+  Trace trace;
   std::vector<std::pair<OperationId, LogRecord>> sent;
   for (std::int64_t value = 0; value < 3; ++value) {
-    const LogRecord record = Story::at(value, 10 + value);
-    sent.emplace_back(story.recorder.invoke_send(static_cast<std::int32_t>(value), story.tick(), std::span(&record, 1)), record);
+    const LogRecord record = Trace::at(value, 10 + value);
+    sent.emplace_back(trace.recorder.invoke_send(static_cast<std::int32_t>(value), trace.tick(), std::span(&record, 1)), record);
   }
-  for (const auto& [id, record] : sent) story.recorder.complete_send(id, story.tick(), Outcome::ok, std::span(&record.offset, 1));
-  is_valid(story, promises);
+  for (const auto& [id, record] : sent) trace.recorder.complete_send(id, trace.tick(), Outcome::ok, std::span(&record.offset, 1));
+  is_valid(trace, promises);
   promises.write_bound = 2ms;
-  has_only(story, anomaly::write_stall, promises);
+  has_only(trace, anomaly::write_stall, promises);
 }
 
 TEST_CASE("log rules: slow-produce: more than 1 of 100 sends is slower than the bound, or was never acknowledged") {
   LogPromises promises;
   promises.produce_p99 = 1ms;
   for (const Outcome slow_outcome : {Outcome::ok, Outcome::indefinite}) {
-    Story story;
+    Trace trace;
     const auto send_slowly = [&](std::int64_t offset) {
-      const LogRecord record = Story::at(offset, offset);
-      const OperationId id = story.recorder.invoke_send(1, story.tick(), std::span(&record, 1));
-      story.now += 10ms;
-      story.recorder.complete_send(id, story.tick(), slow_outcome,
+      const LogRecord record = Trace::at(offset, offset);
+      const OperationId id = trace.recorder.invoke_send(1, trace.tick(), std::span(&record, 1));
+      trace.now += 10ms;
+      trace.recorder.complete_send(id, trace.tick(), slow_outcome,
                                    slow_outcome == Outcome::ok ? std::span(&record.offset, 1) : std::span<const std::int64_t>());
     };
-    for (std::int64_t i = 0; i < 99; ++i) story.send(1, Story::at(i, i));
+    for (std::int64_t i = 0; i < 99; ++i) trace.send(1, Trace::at(i, i));
     send_slowly(99);
-    is_valid(story, promises);
+    is_valid(trace, promises);
     send_slowly(100);
-    has_only(story, anomaly::slow_produce, promises);
+    has_only(trace, anomaly::slow_produce, promises);
   }
 }
 
 TEST_CASE("log rules: split-ownership: two members own a partition in one generation, not in two") {
-  Story story;
-  story.rebalance(1, 3, {Story::at(no_offset, 0)});
-  story.rebalance(2, 4, {Story::at(no_offset, 0)});
-  is_valid(story);
-  story.rebalance(3, 4, {Story::at(no_offset, 0)});
-  has_only(story, anomaly::split_ownership);
+  Trace trace;
+  trace.rebalance(1, 3, {Trace::at(no_offset, 0)});
+  trace.rebalance(2, 4, {Trace::at(no_offset, 0)});
+  is_valid(trace);
+  trace.rebalance(3, 4, {Trace::at(no_offset, 0)});
+  has_only(trace, anomaly::split_ownership);
 }
 
 TEST_CASE("log rules: unowned-partition: some time after the last change some member owns every partition") {
   LogPromises promises;
   promises.ownership_bound = 3ms;
-  Story story;
-  story.subscribe(1);
-  story.rebalance(1, 1, {Story::at(no_offset, 0)});
-  story.send(2, Story::at(0, 10));
-  is_valid(story, promises);
-  story.rebalance(1, 2, {});
-  is_valid(story, promises);  // This change is not in a checked window yet. Ownership is checked only after the bound has passed.
-  Story unowned;
+  Trace trace;
+  trace.subscribe(1);
+  trace.rebalance(1, 1, {Trace::at(no_offset, 0)});
+  trace.send(2, Trace::at(0, 10));
+  is_valid(trace, promises);
+  trace.rebalance(1, 2, {});
+  is_valid(trace, promises);  // This change is not in a checked window yet. Ownership is checked only after the bound has passed.
+  Trace unowned;
   unowned.subscribe(1);
   unowned.rebalance(1, 1, {});
-  unowned.send(2, Story::at(0, 10));
+  unowned.send(2, Trace::at(0, 10));
   has_only(unowned, anomaly::unowned_partition, promises);
 }
 
 TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
-  Story back;
+  Trace back;
   back.commit(1, 1, 5);
   back.commit(1, 2, 4);
   is_valid(back);
   back.commit(1, 1, 4);
   has_only(back, anomaly::commit_went_back);
 
-  Story zombie;
+  Trace zombie;
   zombie.rebalance(1, 1, {});
   zombie.commit(1, 1, 4);
   zombie.rebalance(2, 2, {});
@@ -215,7 +215,7 @@ TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
   zombie.commit(1, 1, 5);
   has_only(zombie, anomaly::zombie_commit);
 
-  Story lost;
+  Trace lost;
   lost.commit(1, 1, 4);
   lost.commit(1, 1, 5);
   lost.fetch(2, 5);
@@ -223,7 +223,7 @@ TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
   lost.fetch(2, 4);
   has_only(lost, anomaly::lost_commit);
 
-  Story late;  // the first of two commits of one offset may take effect after all others
+  Trace late;  // the first of two commits of one offset may take effect after all others
   late.commit(3, 1, 4, Outcome::indefinite);
   late.commit(1, 1, 4);
   late.commit(1, 1, 5);
@@ -234,182 +234,182 @@ TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
 TEST_CASE("log rules: processed-twice and never-processed") {
   LogPromises promises;
   promises.exactly_once_groups = {"g"};
-  Story story;
-  story.send(1, Story::at(0, 10));
-  story.send(1, Story::at(1, 11));
-  story.send(1, Story::at(2, 12));
-  story.txn(2, {}, {Story::at(0, 10)});
-  story.txn(3, {}, {Story::at(1, 11)}, Outcome::fail);
-  story.txn(3, {}, {Story::at(1, 11)});
-  is_valid(story, promises);
-  Story twice = story;
-  twice.txn(3, {}, {Story::at(1, 11)});
+  Trace trace;
+  trace.send(1, Trace::at(0, 10));
+  trace.send(1, Trace::at(1, 11));
+  trace.send(1, Trace::at(2, 12));
+  trace.txn(2, {}, {Trace::at(0, 10)});
+  trace.txn(3, {}, {Trace::at(1, 11)}, Outcome::fail);
+  trace.txn(3, {}, {Trace::at(1, 11)});
+  is_valid(trace, promises);
+  Trace twice = trace;
+  twice.txn(3, {}, {Trace::at(1, 11)});
   has_only(twice, anomaly::processed_twice, promises);
 
-  Story left_out;
-  left_out.send(1, Story::at(0, 10));
-  left_out.send(1, Story::at(1, 11));
-  left_out.send(1, Story::at(2, 12));
-  left_out.txn(2, {}, {Story::at(0, 10)});
+  Trace left_out;
+  left_out.send(1, Trace::at(0, 10));
+  left_out.send(1, Trace::at(1, 11));
+  left_out.send(1, Trace::at(2, 12));
+  left_out.txn(2, {}, {Trace::at(0, 10)});
   is_valid(left_out, promises);
-  left_out.txn(2, {}, {Story::at(2, 12)});
+  left_out.txn(2, {}, {Trace::at(2, 12)});
   has_only(left_out, anomaly::never_processed, promises);
 }
 
 TEST_CASE("log rules: readers show whether an indefinite transaction has processed its records") {
   LogPromises promises;
   promises.exactly_once_groups = {"g"};
-  Story story;
-  for (std::int64_t i = 0; i < 3; ++i) story.send(1, Story::at(i, 10 + i, 1));
-  story.txn(2, {}, {Story::at(0, 10, 1)});
-  story.txn(2, {Story::at(0, 20)}, {Story::at(1, 11, 1)}, Outcome::indefinite);
+  Trace trace;
+  for (std::int64_t i = 0; i < 3; ++i) trace.send(1, Trace::at(i, 10 + i, 1));
+  trace.txn(2, {}, {Trace::at(0, 10, 1)});
+  trace.txn(2, {Trace::at(0, 20)}, {Trace::at(1, 11, 1)}, Outcome::indefinite);
 
-  Story again = story;
-  again.txn(3, {}, {Story::at(1, 11, 1)});
+  Trace again = trace;
+  again.txn(3, {}, {Trace::at(1, 11, 1)});
   is_valid(again, promises);
-  again.poll(4, {Story::at(0, 20)});
+  again.poll(4, {Trace::at(0, 20)});
   has_only(again, anomaly::processed_twice, promises);
 
-  story.txn(3, {}, {Story::at(2, 12, 1)});
-  is_valid(story, promises);
-  story.recorder.set_read_committed(story.poll(4, {}, 2));
-  has_only(story, anomaly::never_processed, promises);
+  trace.txn(3, {}, {Trace::at(2, 12, 1)});
+  is_valid(trace, promises);
+  trace.recorder.set_read_committed(trace.poll(4, {}, 2));
+  has_only(trace, anomaly::never_processed, promises);
 }
 
 TEST_CASE("log rules: under member epochs a member owns and commits a partition until another is given it") {
   LogPromises promises;
   promises.member_epoch_groups = {"g"};
   promises.ownership_bound = 5ms;
-  Story story;
-  story.subscribe(1);
-  story.rebalance(1, 1, {Story::at(no_offset, 0)});
-  story.rebalance(2, 2, {Story::at(no_offset, 0, 1)});
-  story.commit(1, 1, 4);
-  is_valid(story, promises);
-  story.rebalance(2, 3, {Story::at(no_offset, 0)});
-  story.commit(1, 1, 5);
-  has_only(story, anomaly::zombie_commit, promises);
+  Trace trace;
+  trace.subscribe(1);
+  trace.rebalance(1, 1, {Trace::at(no_offset, 0)});
+  trace.rebalance(2, 2, {Trace::at(no_offset, 0, 1)});
+  trace.commit(1, 1, 4);
+  is_valid(trace, promises);
+  trace.rebalance(2, 3, {Trace::at(no_offset, 0)});
+  trace.commit(1, 1, 5);
+  has_only(trace, anomaly::zombie_commit, promises);
 }
 
 TEST_CASE("log rules: a producer's sequence appears once, in order, without a gap, and never after a newer epoch") {
-  const std::vector<LogRecord> two{Story::at(0, 10), Story::at(1, 11)};
-  const auto judge = [&](RecordAttributes first, RecordAttributes second, std::string_view name, std::int64_t second_offset = 1) {
-    Story story;
+  const std::vector<LogRecord> two{Trace::at(0, 10), Trace::at(1, 11)};
+  const auto check = [&](RecordAttributes first, RecordAttributes second, std::string_view name, std::int64_t second_offset = 1) {
+    Trace trace;
     std::vector<LogRecord> records = two;
     records[1].offset = second_offset;
-    story.poll(2, records, no_offset, {first, second});
+    trace.poll(2, records, no_offset, {first, second});
     if (name.empty()) {
-      is_valid(story);
+      is_valid(trace);
     } else {
-      has_only(story, name);
+      has_only(trace, name);
     }
   };
-  judge(numbered(0, 3), numbered(0, 4), "");
-  judge(numbered(0, 3), numbered(0, 3), anomaly::sequence_repeated);
-  judge(numbered(0, 3), numbered(0, 2), anomaly::sequence_out_of_order);
-  judge(numbered(0, 3), numbered(0, 5), anomaly::sequence_gap);
-  judge(numbered(0, 3), numbered(0, 5), "", 2);
-  judge(numbered(0, 2147483647), numbered(0, 0), "");
-  judge(numbered(1, 0), numbered(0, 4), anomaly::zombie_append);
-  judge(numbered(0, 4), numbered(1, 0), "");
+  check(numbered(0, 3), numbered(0, 4), "");
+  check(numbered(0, 3), numbered(0, 3), anomaly::sequence_repeated);
+  check(numbered(0, 3), numbered(0, 2), anomaly::sequence_out_of_order);
+  check(numbered(0, 3), numbered(0, 5), anomaly::sequence_gap);
+  check(numbered(0, 3), numbered(0, 5), "", 2);
+  check(numbered(0, 2147483647), numbered(0, 0), "");
+  check(numbered(1, 0), numbered(0, 4), anomaly::zombie_append);
+  check(numbered(0, 4), numbered(1, 0), "");
   // What was acknowledged and never polled may be deleted: the history does not tell its producer.
-  Story deleted;
-  deleted.send(1, Story::at(1, 11));
-  deleted.poll(2, {Story::at(0, 10)}, no_offset, {numbered(0, 3)});
-  deleted.poll(2, {Story::at(2, 12)}, no_offset, {numbered(0, 5)});
+  Trace deleted;
+  deleted.send(1, Trace::at(1, 11));
+  deleted.poll(2, {Trace::at(0, 10)}, no_offset, {numbered(0, 3)});
+  deleted.poll(2, {Trace::at(2, 12)}, no_offset, {numbered(0, 5)});
   is_valid(deleted);
 }
 
 TEST_CASE("log rules: torn-transaction: a part of an indefinite transaction was read, another is not there in the end") {
-  Story story;
-  story.txn(1, {Story::at(no_offset, 10), Story::at(no_offset, 11, 1)}, {}, Outcome::indefinite);
-  story.poll(2, {Story::at(0, 11, 1)});
-  is_valid(story);
-  Story whole = story;
-  whole.poll(2, {Story::at(0, 10)}, 1);
+  Trace trace;
+  trace.txn(1, {Trace::at(no_offset, 10), Trace::at(no_offset, 11, 1)}, {}, Outcome::indefinite);
+  trace.poll(2, {Trace::at(0, 11, 1)});
+  is_valid(trace);
+  Trace whole = trace;
+  whole.poll(2, {Trace::at(0, 10)}, 1);
   is_valid(whole);
-  story.poll(2, {}, 0);
-  has_only(story, anomaly::torn_transaction);
+  trace.poll(2, {}, 0);
+  has_only(trace, anomaly::torn_transaction);
 }
 
 TEST_CASE("log rules: read-beyond-lso: a committed read goes past a transaction that is still open") {
   for (const bool open : {false, true}) {
-    Story story;
-    const std::vector<LogRecord> sent{Story::at(0, 10)};
-    const OperationId txn = story.recorder.invoke_txn(1, story.tick(), sent);
-    story.send(2, Story::at(1, 11));
-    if (!open) story.recorder.set_decided(txn);
-    story.recorder.set_read_committed(story.poll(3, {Story::at(1, 11)}));
-    if (open) story.recorder.set_decided(txn);
-    story.recorder.complete_txn(txn, story.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
+    Trace trace;
+    const std::vector<LogRecord> sent{Trace::at(0, 10)};
+    const OperationId txn = trace.recorder.invoke_txn(1, trace.tick(), sent);
+    trace.send(2, Trace::at(1, 11));
+    if (!open) trace.recorder.set_decided(txn);
+    trace.recorder.set_read_committed(trace.poll(3, {Trace::at(1, 11)}));
+    if (open) trace.recorder.set_decided(txn);
+    trace.recorder.complete_txn(txn, trace.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
     if (open) {
-      has_only(story, anomaly::read_beyond_lso);
+      has_only(trace, anomaly::read_beyond_lso);
     } else {
-      is_valid(story);
+      is_valid(trace);
     }
   }
 }
 
 TEST_CASE("log rules: deleted-early: only what is old, or far enough from the log end, or was asked to go, may be gone") {
-  Story story;
-  story.send(1, Story::at(0, 10), Outcome::ok, {.bytes = 10});
-  story.send(1, Story::at(1, 11), Outcome::ok, {.bytes = 10});
-  story.poll(2, {Story::at(1, 11)}, 2);
+  Trace trace;
+  trace.send(1, Trace::at(0, 10), Outcome::ok, {.bytes = 10});
+  trace.send(1, Trace::at(1, 11), Outcome::ok, {.bytes = 10});
+  trace.poll(2, {Trace::at(1, 11)}, 2);
   LogPromises promises;
   promises.retention = {{.log_start = 1}};
-  has_only(story, anomaly::deleted_early, promises);
+  has_only(trace, anomaly::deleted_early, promises);
   RetentionPolicy& policy = promises.retention[0];
   policy.retention = 3ms;
-  has_only(story, anomaly::deleted_early, promises);
+  has_only(trace, anomaly::deleted_early, promises);
   policy.retention = 2ms;
-  is_valid(story, promises);
+  is_valid(trace, promises);
   policy.retention.reset();
   policy.retention_bytes = 11;
-  has_only(story, anomaly::deleted_early, promises);
+  has_only(trace, anomaly::deleted_early, promises);
   policy.retention_bytes = 10;
-  is_valid(story, promises);
+  is_valid(trace, promises);
   policy.retention_bytes.reset();
   policy.deleted_below = 1;
-  is_valid(story, promises);
+  is_valid(trace, promises);
 }
 
 TEST_CASE("log rules: compaction keeps the last of each key, and a tombstone for its time") {
   LogPromises promises;
   promises.retention = {{.compact = true}};
-  const auto story = [](bool tombstone, const std::vector<LogRecord>& left) {
-    Story result;
-    result.send(1, Story::at(0, 10), Outcome::ok, keyed(7));
-    result.send(1, Story::at(1, 11), Outcome::ok, keyed(7, tombstone));
+  const auto trace = [](bool tombstone, const std::vector<LogRecord>& left) {
+    Trace result;
+    result.send(1, Trace::at(0, 10), Outcome::ok, keyed(7));
+    result.send(1, Trace::at(1, 11), Outcome::ok, keyed(7, tombstone));
     result.poll(2, left, 2);
     return result;
   };
-  is_valid(story(false, {Story::at(1, 11)}), promises);
-  has_only(story(false, {Story::at(0, 10)}), anomaly::key_lost, promises);
-  is_valid(story(true, {}), promises);
-  has_only(story(true, {Story::at(0, 10)}), anomaly::key_resurrected, promises);
+  is_valid(trace(false, {Trace::at(1, 11)}), promises);
+  has_only(trace(false, {Trace::at(0, 10)}), anomaly::key_lost, promises);
+  is_valid(trace(true, {}), promises);
+  has_only(trace(true, {Trace::at(0, 10)}), anomaly::key_resurrected, promises);
   promises.retention[0].delete_retention = 1ms;
-  has_only(story(true, {}), anomaly::tombstone_lost, promises);
+  has_only(trace(true, {}), anomaly::tombstone_lost, promises);
   promises.retention[0].min_compaction_lag = 3ms;
-  has_only(story(false, {Story::at(1, 11)}), anomaly::compacted_early, promises);
+  has_only(trace(false, {Trace::at(1, 11)}), anomaly::compacted_early, promises);
 }
 
 TEST_CASE("log rules: G1c is a failure among reads, with writes cycles are told and normal") {
-  Story story;
-  const OperationId first = story.recorder.invoke_txn(1, story.tick(), std::vector<LogRecord>{Story::at(0, 10)});
-  story.txn(2, {Story::at(0, 20, 1)}, {Story::at(0, 10)});
-  Story one_way = story;
-  one_way.recorder.complete_txn(first, story.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
+  Trace trace;
+  const OperationId first = trace.recorder.invoke_txn(1, trace.tick(), std::vector<LogRecord>{Trace::at(0, 10)});
+  trace.txn(2, {Trace::at(0, 20, 1)}, {Trace::at(0, 10)});
+  Trace one_way = trace;
+  one_way.recorder.complete_txn(first, trace.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
   LogPromises promises;
   promises.dependencies = Dependencies::reads;
   is_valid(one_way, promises);
-  story.recorder.complete_txn(first, story.tick(), Outcome::ok, std::vector<std::int64_t>{0},
-                              std::vector<LogRecord>{Story::at(0, 20, 1)});
-  has_only(story, "G1c", promises);
-  CHECK(to_text(story.judge(promises).findings[0].sentence) ==
+  trace.recorder.complete_txn(first, trace.tick(), Outcome::ok, std::vector<std::int64_t>{0},
+                              std::vector<LogRecord>{Trace::at(0, 20, 1)});
+  has_only(trace, "G1c", promises);
+  CHECK(to_text(trace.check(promises).findings[0].sentence) ==
         "op 0 sent value 10 to t-0, which op 1 read; op 1 sent value 20 to t-1, which op 0 read: a cycle");
   promises.dependencies = Dependencies::writes;
   promises.tolerated = cycles_normal_with_writes();
-  const checkers::Verdict told = story.judge(promises);
+  const checkers::Verdict told = trace.check(promises);
   CHECK(told.outcome == checkers::Verdict::Outcome::valid);
   CHECK(told.count("G1c") == 1);
 }

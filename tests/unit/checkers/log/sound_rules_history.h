@@ -64,19 +64,19 @@ class SoundRules {
   std::int64_t end(std::uint32_t p) const { return std::ssize(log_[p]); }
 
   void act() {
-    const std::uint64_t draw = random_.below(16);
+    const std::uint64_t sample = random_.below(16);
     const auto p = static_cast<std::uint32_t>(random_.below(2));
-    if (draw < 6) {
+    if (sample < 6) {
       const auto producer = static_cast<std::int32_t>(1 + random_.below(2));
       send(producer, p);
-    } else if (draw < 9) {
+    } else if (sample < 9) {
       poll(static_cast<std::int32_t>(3 + random_.below(2)));
-    } else if (draw < 12) {
+    } else if (sample < 12) {
       const auto member = static_cast<std::int32_t>(5 + random_.below(2));
       process(member, p, random_.below(4), random_.chance({3, 4}) ? Outcome::ok : Outcome::fail);
-    } else if (draw < 14) {
+    } else if (sample < 14) {
       commit(5, generation_, committed_ + static_cast<std::int64_t>(random_.below(3)));
-    } else if (draw < 15) {
+    } else if (sample < 15) {
       fetch(committed_);
     } else if (now_ > Time(40ms)) {
       rebalance();
@@ -89,9 +89,9 @@ class SoundRules {
   void send(std::int32_t process, std::uint32_t p) {
     Known known{.key = random_.between(std::int64_t{0}, std::int64_t{2}), .producer = process, .epoch = 0, .bytes = 10};
     known.sequence = next_sequence_[{process, p}];
-    const std::uint64_t draw = random_.below(8);
-    const Outcome unsuccessful = draw < 7 ? Outcome::indefinite : Outcome::fail;
-    const Outcome outcome = draw < 6 || log_[0].empty() ? Outcome::ok : unsuccessful;
+    const std::uint64_t sample = random_.below(8);
+    const Outcome unsuccessful = sample < 7 ? Outcome::indefinite : Outcome::fail;
+    const Outcome outcome = sample < 6 || log_[0].empty() ? Outcome::ok : unsuccessful;
     const bool appended = outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
     if (appended) ++next_sequence_[{process, p}];
     send_as(process, p, known, outcome, appended);
@@ -160,8 +160,8 @@ class SoundRules {
   }
   void commit(std::int32_t member, std::int32_t generation, std::int64_t offset) {
     committed_ = offset;
-    const std::vector<LogRecord> place{at(0, offset)};
-    const checkers::OperationId id = recorder_.invoke_positioning(Kind::commit, member, tick(), place);
+    const std::vector<LogRecord> position{at(0, offset)};
+    const checkers::OperationId id = recorder_.invoke_positioning(Kind::commit, member, tick(), position);
     recorder_.set_group(id, "g", generation);
     recorder_.complete(id, tick(), Outcome::ok);
   }
@@ -233,7 +233,7 @@ class SoundRules {
     const std::vector<LogRecord> sent{at(0, checkers::no_offset, next_value_), at(1, checkers::no_offset, next_value_ + 1)};
     next_value_ += 2;
     const checkers::OperationId id = recorder_.invoke_txn(8, tick(), sent);
-    const std::int64_t place = end(0);
+    const std::int64_t position = end(0);
     append(0, sent[0].value, {});
     if (name == anomaly::torn_transaction) {
       recorder_.complete_txn(id, tick(), Outcome::indefinite, {}, {});
@@ -242,9 +242,9 @@ class SoundRules {
     }
     append(1, sent[1].value, {});
     send_as(1, 0, Known{});
-    poll_of(7, {at(0, place + 1, log_[0].back().value)}, true);
+    poll_of(7, {at(0, position + 1, log_[0].back().value)}, true);
     recorder_.set_decided(id);
-    recorder_.complete_txn(id, tick(), Outcome::ok, std::vector<std::int64_t>{place, end(1) - 1}, {});
+    recorder_.complete_txn(id, tick(), Outcome::ok, std::vector<std::int64_t>{position, end(1) - 1}, {});
   }
 
   void break_group(std::string_view name) {

@@ -14,15 +14,15 @@ namespace faultline::messaging {
 namespace {
 
 namespace anomaly = checkers::anomaly;
-using Answer = checkers::Verdict::Outcome;
+using Decided = checkers::Verdict::Outcome;
 using Values = std::vector<std::int64_t>;
-using DrawValues = std::function<Values(Function, RandomStream&)>;
+using ValueSampler = std::function<Values(Function, RandomStream&)>;
 
 constexpr int histories_per_test = 3000;
 
 // Three processes run up to six operations. Results are sampled at random, so that both valid and
 // invalid histories are common.
-History random_history(std::span<const Function> functions, const DrawValues& draw, RandomStream& random) {
+History random_history(std::span<const Function> functions, const ValueSampler& sample, RandomStream& random) {
   constexpr Outcome outcomes[]{Outcome::ok, Outcome::ok, Outcome::ok, Outcome::ok, Outcome::fail, Outcome::indefinite};
   History history;
   std::map<std::int32_t, std::size_t> under_way;
@@ -36,7 +36,7 @@ History random_history(std::span<const Function> functions, const DrawValues& dr
       Operation operation{.function = random.pick(functions), .process = process, .begin = event, .begun_at = Time(1ms * event)};
       operation.outcome = random.pick<Outcome>(outcomes);
       operation.is_final = operation.function == Function::read && random.chance({1, 2});
-      const Values values = operation.ok() || operation.function == Function::write ? draw(operation.function, random) : Values();
+      const Values values = operation.ok() || operation.function == Function::write ? sample(operation.function, random) : Values();
       operation.found_empty = operation.ok() && operation.function == Function::dequeue && values.empty();
       operation.first_value = history.values.size();
       operation.value_count = static_cast<std::uint32_t>(values.size());
@@ -49,18 +49,18 @@ History random_history(std::span<const Function> functions, const DrawValues& dr
 }
 
 // Calls `compare` for many histories, among which each verdict has to occur.
-void compare_on_random_histories(Checker checker, const std::vector<Function>& functions, const DrawValues& draw,
+void compare_on_random_histories(Checker checker, const std::vector<Function>& functions, const ValueSampler& sample,
                                  const std::function<void(const History&, const Report&)>& compare) {
   RandomStream random = RandomSource(1).stream(to_string(checker));
-  std::map<Answer, int> answers;
+  std::map<Decided, int> results;
   for (int i = 0; i < histories_per_test; ++i) {
     CAPTURE(to_string(checker), i);
-    const History history = random_history(functions, draw, random);
+    const History history = random_history(functions, sample, random);
     const Report report = check(checker, history);
     compare(history, report);
-    ++answers[report.verdict.outcome];
+    ++results[report.verdict.outcome];
   }
-  for (const Answer answer : {Answer::valid, Answer::invalid, Answer::unknown}) CHECK(answers[answer] >= 20);
+  for (const Decided result : {Decided::valid, Decided::invalid, Decided::unknown}) CHECK(results[result] >= 20);
 }
 
 std::vector<Operation> those(const History& history, const std::function<bool(const Operation&)>& wanted) {
@@ -82,7 +82,7 @@ std::int64_t found(const Report& report, std::string_view name) { return static_
 
 constexpr std::int64_t distinct_values = 2;
 
-Values draw_messages(Function function, RandomStream& random) {
+Values sample_messages(Function function, RandomStream& random) {
   Values values(
       static_cast<std::size_t>(random.between(function == Function::write ? 1 : 0, function == Function::dequeue ? 1 : 2)));
   for (std::int64_t& value : values) value = random.between(0, distinct_values - 1);
@@ -105,7 +105,7 @@ bool has_missed_a_message(const History& history, const Operation& empty) {
 
 TEST_CASE("total-queue: the anomalies are the differences of the multisets that went in and came out") {
   compare_on_random_histories(
-      Checker::total_queue, queue_functions, draw_messages, [](const History& history, const Report& report) {
+      Checker::total_queue, queue_functions, sample_messages, [](const History& history, const Report& report) {
         const auto empties = those(history, [](const Operation& o) { return o.found_empty; });
         const auto ends = those(history, [&](const Operation& o) {
           const bool is_last_empty = o.found_empty && o.begin == empties.back().begin;
@@ -128,9 +128,9 @@ TEST_CASE("total-queue: the anomalies are the differences of the multisets that 
         REQUIRE(found(report, anomaly::lost_message) == lost);
         REQUIRE(found(report, anomaly::unexpected_message) == unexpected);
         REQUIRE(found(report, anomaly::duplicated_message) == duplicated);
-        REQUIRE(report.verdict.harm.gone() == static_cast<std::uint64_t>(lost));
-        REQUIRE((report.verdict.outcome == Answer::invalid) == (lost + unexpected > 0));
-        REQUIRE((missing == 0 || report.verdict.outcome != Answer::valid));
+        REQUIRE(report.verdict.impact.gone() == static_cast<std::uint64_t>(lost));
+        REQUIRE((report.verdict.outcome == Decided::invalid) == (lost + unexpected > 0));
+        REQUIRE((missing == 0 || report.verdict.outcome != Decided::valid));
       });
 }
 
@@ -151,14 +151,14 @@ bool explains_a_bag(const History& history, const std::vector<std::size_t>& orde
 }
 
 TEST_CASE("unordered-queue: a history is invalid if no order of its operations is that of a bag") {
-  compare_on_random_histories(Checker::unordered_queue, queue_functions, draw_messages,
+  compare_on_random_histories(Checker::unordered_queue, queue_functions, sample_messages,
                               [](const History& history, const Report& report) {
                                 std::vector<std::size_t> order(history.operations.size());
                                 std::iota(order.begin(), order.end(), 0u);
                                 bool explained = explains_a_bag(history, order);
                                 while (!explained && std::next_permutation(order.begin(), order.end()))
                                   explained = explains_a_bag(history, order);
-                                REQUIRE((report.verdict.outcome == Answer::invalid) == !explained);
+                                REQUIRE((report.verdict.outcome == Decided::invalid) == !explained);
                               });
 }
 
@@ -194,7 +194,7 @@ Fate fate_of(const History& history, std::int64_t element, const std::vector<Ope
 
 TEST_CASE("set, set-full and broadcast: each element has the fate that a look at every read gives it") {
   for (const Checker checker : {Checker::set, Checker::set_full, Checker::broadcast}) {
-    compare_on_random_histories(checker, {Function::write, Function::read}, draw_messages,
+    compare_on_random_histories(checker, {Function::write, Function::read}, sample_messages,
                                 [&](const History& history, const Report& report) {
                                   std::vector<Operation> reads = those(history, is_ok_read);
                                   if (checker == Checker::set && !reads.empty()) reads.erase(reads.begin(), reads.end() - 1);
@@ -210,14 +210,14 @@ TEST_CASE("set, set-full and broadcast: each element has the fate that a look at
                                   REQUIRE(found(report, anomaly::lost_element) == lost);
                                   REQUIRE(found(report, anomaly::stale_element) == stale);
                                   REQUIRE(found(report, anomaly::unexpected_element) == unexpected);
-                                  REQUIRE((slowest.has_value() || report.verdict.outcome != Answer::valid));
+                                  REQUIRE((slowest.has_value() || report.verdict.outcome != Decided::valid));
                                   if (checker != Checker::set && slowest)
                                     REQUIRE(report.latencies.front().quantiles.back() == *slowest);
                                 });
   }
 }
 
-Values draw_amount(Function /*function*/, RandomStream& random) { return {random.between(-2, 3)}; }
+Values sample_amount(Function /*function*/, RandomStream& random) { return {random.between(-2, 3)}; }
 
 // The sums of all adds that are `certain` with each choice of the others that are `possible`.
 std::set<std::int64_t> sums_of(const History& history, const std::function<bool(const Operation&)>& certain,
@@ -234,7 +234,7 @@ std::set<std::int64_t> sums_of(const History& history, const std::function<bool(
 
 TEST_CASE("counter: a read lies between the least and the greatest sum of the adds that it may have seen") {
   compare_on_random_histories(
-      Checker::counter, {Function::write, Function::read}, draw_amount, [](const History& history, const Report& report) {
+      Checker::counter, {Function::write, Function::read}, sample_amount, [](const History& history, const Report& report) {
         const auto wrong = std::ranges::count_if(those(history, is_ok_read), [&](const Operation& read) {
           const auto sums = sums_of(
               history, [&](const Operation& add) { return add.ok() && add.end < read.begin; },
@@ -248,7 +248,7 @@ TEST_CASE("counter: a read lies between the least and the greatest sum of the ad
 TEST_CASE("g-counter and pn-counter: a final read is the sum of the acknowledged adds and of some indefinite ones") {
   const std::vector<Function> functions{Function::write, Function::write, Function::read};
   for (const Checker checker : {Checker::g_counter, Checker::pn_counter}) {
-    compare_on_random_histories(checker, functions, draw_amount, [](const History& history, const Report& report) {
+    compare_on_random_histories(checker, functions, sample_amount, [](const History& history, const Report& report) {
       const auto sums = sums_of(history, &Operation::ok, is_write);
       const auto is_final = [](const Operation& o) { return is_ok_read(o) && o.is_final; };
       std::vector<Operation> finals = those(history, [&](const Operation& read) {
@@ -260,7 +260,7 @@ TEST_CASE("g-counter and pn-counter: a final read is the sum of the acknowledged
       });
       const auto is_wrong = [&](const Operation& read) { return !sums.contains(history.values_of(read).front()); };
       REQUIRE(found(report, anomaly::wrong_final_count) == std::ranges::count_if(finals, is_wrong));
-      REQUIRE((report.verdict.outcome == Answer::valid) ==
+      REQUIRE((report.verdict.outcome == Decided::valid) ==
               (!finals.empty() && too_early == 0 && std::ranges::none_of(finals, is_wrong)));
     });
   }
@@ -279,29 +279,29 @@ TEST_CASE("g-counter: equal adds of unknown outcome explain each multiple, and t
     return check(Checker::g_counter, history).verdict.outcome;
   };
   for (std::int64_t count = 0; count < 40; ++count)
-    CHECK(verdict_for(Values(11, 3), count) == (count % 3 == 0 && count <= 33 ? Answer::valid : Answer::invalid));
+    CHECK(verdict_for(Values(11, 3), count) == (count % 3 == 0 && count <= 33 ? Decided::valid : Decided::invalid));
   Values powers{3};
   while (powers.size() < 30) powers.push_back(3 * powers.back());
-  CHECK(verdict_for(powers, 12) == Answer::unknown);
-  CHECK(verdict_for(powers, -1) == Answer::invalid);
+  CHECK(verdict_for(powers, 12) == Decided::unknown);
+  CHECK(verdict_for(powers, -1) == Decided::invalid);
 }
 
 TEST_CASE("unique-ids: each id beyond the distinct ones is a duplicate") {
   compare_on_random_histories(
-      Checker::unique_ids, {Function::read}, draw_amount, [](const History& history, const Report& report) {
+      Checker::unique_ids, {Function::read}, sample_amount, [](const History& history, const Report& report) {
         const std::set<std::int64_t> distinct(history.values.begin(), history.values.end());
         REQUIRE(found(report, anomaly::duplicated_id) == std::ssize(history.values) - std::ssize(distinct));
       });
 }
 
 TEST_CASE("bank: all reads have one total, which is the stated one, and no balance is negative") {
-  const auto draw_balances = [](Function function, RandomStream& random) {
+  const auto sample_balances = [](Function function, RandomStream& random) {
     const std::int64_t first = random.between(-1, 9);
     if (function == Function::write) return Values();
     return Values{0, first, 1, random.chance({1, 8}) ? 0 : 9 - first};
   };
   compare_on_random_histories(
-      Checker::bank, {Function::write, Function::read}, draw_balances, [](const History& history, const Report& report) {
+      Checker::bank, {Function::write, Function::read}, sample_balances, [](const History& history, const Report& report) {
         std::multiset<std::int64_t> totals;
         for (const Operation& read : those(history, is_ok_read))
           totals.insert(history.values_of(read)[1] + history.values_of(read)[3]);

@@ -22,7 +22,7 @@ Exchange produce_one(std::int32_t sequence, ErrorCode error) {
   return {.api = ApiKey::produce, .batches = {{"out-0", 7, 0, sequence, {checkers::OutputRecord()}, error}}};
 }
 
-std::string_view mistake_in(const std::optional<Story>& story) { return story ? story->mistake : ""; }
+std::string_view mistake_in(const std::optional<Explanation>& explanation) { return explanation ? explanation->mistake : ""; }
 
 }  // namespace
 
@@ -37,7 +37,7 @@ TEST_CASE("library errors: a sequence number is skipped only if no batch has had
 
 TEST_CASE("library errors: an abort is wrong only after a commit that has taken effect without a response") {
   const Exchange unanswered{.api = ApiKey::end_txn, .was_carried_out = true, .commits = true};
-  const Exchange refused{.api = ApiKey::end_txn, .answered = Time(), .error = ErrorCode::not_coordinator, .commits = true};
+  const Exchange refused{.api = ApiKey::end_txn, .responded = Time(), .error = ErrorCode::not_coordinator, .commits = true};
   const Exchange abort{.api = ApiKey::end_txn};
 
   CHECK(mistake_in(find_library_error(one_process_with({unanswered, abort}))) == mistakes::abort_after_commit.id);

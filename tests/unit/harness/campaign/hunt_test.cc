@@ -42,8 +42,8 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every p
   RandomStream random(1);
   const std::vector<std::string> probes{"isr_grows"};
   for (const harness::Scenario& profile : built_in_profiles(application_system())) {
-    for (const auto draw : {draw_random, draw_swarm}) {
-      Attempt attempt = draw(profile, random.next());
+    for (const auto sample : {sample_random, sample_swarm}) {
+      Attempt attempt = sample(profile, random.next());
       for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
       CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario), application_system()) == attempt.scenario);
     }
@@ -52,14 +52,14 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every p
 
 TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and none that destroys data") {
   for (const char* more : {"", "group = [{ name = 'readers' }]\nliveness.write_stall = '1s'"}) {
-    const harness::Scenario calm = small_profile(more);
-    REQUIRE_FALSE(has_faults(calm));
-    harness::Scenario profile = calm;
+    const harness::Scenario fault_free = small_profile(more);
+    REQUIRE_FALSE(has_faults(fault_free));
+    harness::Scenario profile = fault_free;
     kafka_system().add_usual_faults(profile);
     CHECK(harness::scenario_from(harness::write_scenario(profile)) == profile);
     CHECK_FALSE(profile.system->promises_timing(profile));
-    CHECK(profile.chaos.families.contains("kill_coordinator") == !spec_of(calm).groups.empty());
-    const std::vector<harness::FaultSpec> faults = draw_random(profile, 1).scenario.faults;
+    CHECK(profile.chaos.families.contains("kill_coordinator") == !spec_of(fault_free).groups.empty());
+    const std::vector<harness::FaultSpec> faults = sample_random(profile, 1).scenario.faults;
     CHECK_FALSE(faults.empty());
     CHECK(std::ranges::none_of(faults, harness::destroys_data, &harness::FaultSpec::kind));
   }
@@ -70,7 +70,7 @@ TEST_CASE("hunt: mutations keep a stated fault single and in its range, and fami
     fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
     chaos = { from = "300ms", until = "700ms", kill = { every = "200ms", node = "broker-1" } })");
   RandomStream random(1);
-  Attempt attempt = draw_swarm(profile, 1);
+  Attempt attempt = sample_swarm(profile, 1);
   std::set<Duration> times;
   for (int i = 0; i < 50; ++i) {
     attempt = mutate(profile, attempt, 20ms * i, {}, random);
@@ -127,7 +127,7 @@ TEST_CASE("hunt: the same options give the same hunt, and another shard another"
 }
 
 TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the start") {
-  Attempt attempt = draw_random(small_profile("chaos.kill.every = '300ms'"), 1);
+  Attempt attempt = sample_random(small_profile("chaos.kill.every = '300ms'"), 1);
   const Runner runner{.stop = [] { return false; }};
   const std::vector<harness::Branch> branches{{.at = 200ms, .seed = 1}, {.at = 200ms, .seed = 2}};
   const HuntOutcomes forked = *runner.fork(attempt, branches);
@@ -137,16 +137,16 @@ TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the star
 }
 
 TEST_CASE("probes: a fault waits for its probe, and hits its actor or its subject once") {
-  std::vector<std::string> struck;
+  std::vector<std::string> affected;
   harness::RunOptions options;
-  options.on_strike = [&](const harness::FaultSpec&, const std::string& node) { struck.push_back(node); };
+  options.on_injection = [&](const harness::FaultSpec&, const std::string& node) { affected.push_back(node); };
   harness::run_scenario(small_profile(R"(fault = [
     { at = "0s", kind = "pause", when = "broker_registers", node = "actor", delay = "1ms" },
     { at = "0s", kind = "kill", when = "broker_registers", node = "subject" },
     { at = "0s", kind = "kill", when = "voters_change" },
     { at = "200ms", kind = "kill", node = "broker-1", restart_after = "10ms" }])"),
                         1, options);
-  CHECK(struck == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
+  CHECK(affected == std::vector<std::string>{"broker-1", "broker-1", "controller-1000"});
 }
 
 TEST_CASE("core: a partition that need not make progress with a majority says why") {

@@ -9,7 +9,7 @@ Test only_test_of(std::string_view text) {
   const File file{"example", text};
   const std::string name = "example";
   RandomStream random(1);
-  return Test::draw({&file, 1}, {&name, 1}, random);
+  return Test::sample({&file, 1}, {&name, 1}, random);
 }
 
 bool fits(std::string_view pattern, std::string_view response) {

@@ -22,9 +22,9 @@ const Division& division(std::string_view name) {
 }
 
 // Returns the scenario without the parts at these indices.
-Scenario without(std::string_view name, const Scenario& scenario, const std::vector<std::size_t>& places) {
+Scenario without(std::string_view name, const Scenario& scenario, const std::vector<std::size_t>& indexes) {
   std::vector<bool> out(division(name).count(scenario));
-  for (const std::size_t place : places) out.at(place) = true;
+  for (const std::size_t index : indexes) out.at(index) = true;
   return division(name).without(scenario, out);
 }
 

@@ -170,8 +170,8 @@ TEST_CASE("shrink: two faults that undo each other go together") {
 
 TEST_CASE("shrink: a lucky failure loses faults once the walk has found the order in which it is likely") {
   const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
-    const auto place_of = [&](const char* id) { return std::ranges::find(scenario.faults, id, &harness::FaultSpec::id); };
-    return (seed == 7 && scenario.faults == busy(6).faults) || (has_all(scenario, {"1", "2"}) && place_of("2") < place_of("1"));
+    const auto position_of = [&](const char* id) { return std::ranges::find(scenario.faults, id, &harness::FaultSpec::id); };
+    return (seed == 7 && scenario.faults == busy(6).faults) || (has_all(scenario, {"1", "2"}) && position_of("2") < position_of("1"));
   };
   CHECK(ids_of(find_smallest(busy(6), 7, first_of(fails), {}).scenario) == Ids{"1", "2"});
 }

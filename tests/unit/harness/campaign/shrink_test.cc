@@ -82,10 +82,10 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
 }
 
 TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") {
-  Scenario calm = lying_disk();
-  calm.faults.clear();
-  spec_of(calm).checks.require.min_acknowledged = 1'000'000;
-  const Result<Shrunk> nothing = shrink(calm, 1, two_jobs());
+  Scenario fault_free = lying_disk();
+  fault_free.faults.clear();
+  spec_of(fault_free).checks.require.min_acknowledged = 1'000'000;
+  const Result<Shrunk> nothing = shrink(fault_free, 1, two_jobs());
   REQUIRE_FALSE(nothing.has_value());
   CHECK(nothing.error().detail == "the run tested nothing, and a smaller one would prove less");
   ShrinkOptions mistyped = two_jobs();

@@ -37,7 +37,7 @@ std::uint64_t seed_that_fails(const Scenario& scenario, std::string_view rule) {
 
 // The scenario fails with every `period`-th set of random streams, as long as it has its power loss.
 PartExperiments parts_of_rare_failure(std::uint32_t period) {
-  return try_parts(draw(unsynced_topic(), 1).scenario, 16,
+  return try_parts(sample(unsynced_topic(), 1).scenario, 16,
                    [=](const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
                      reports::Odds odds{0, count};
                      if (std::ranges::count(scenario.faults, FaultKind::power_loss, &FaultSpec::kind) == 0) return odds;
@@ -52,36 +52,36 @@ PartExperiments parts_of_rare_failure(std::uint32_t period) {
 TEST_CASE("branching: branches differ, and each is repeated by a file without fork()") {
   const Branching branching{.branches = {{700ms, 1, false}, {700ms, 2, false}, {0s, 1, false}, {700ms, 1, true}, {1s, 1, false}},
                             .jobs = 2,
-                            .answer = [](std::size_t place, const harness::RunResult& result) {
-                              if (place == 4) std::_Exit(9);
-                              return "#" + std::to_string(result.hash) + "\n" + harness::write_scenario(result.drawn);
+                            .summarize = [](std::size_t index, const harness::RunResult& result) {
+                              if (index == 4) std::_Exit(9);
+                              return "#" + std::to_string(result.hash) + "\n" + harness::write_scenario(result.sampled);
                             }};
-  std::map<std::uint64_t, std::string> answers;
+  std::map<std::uint64_t, std::string> results;
   std::map<std::uint64_t, std::string> deaths;
   REQUIRE(run_branches(unsynced_topic(), 1, branching,
-                       {.on_answer = [&](std::uint64_t place, const std::string& text) { answers[place] = text; },
-                        .on_crash = [&](std::uint64_t place, const std::string& how) { deaths[place] = how; },
+                       {.on_result = [&](std::uint64_t index, const std::string& text) { results[index] = text; },
+                        .on_crash = [&](std::uint64_t index, const std::string& how) { deaths[index] = how; },
                         .on_tick = [] {}}));
   CHECK(deaths == decltype(deaths){{4, "exited with status 9"}});
   const harness::RunResult trunk = harness::run_scenario(unsynced_topic(), 1);
   std::set hashes{trunk.hash};
-  for (const auto& [place, text] : answers) {
+  for (const auto& [index, text] : results) {
     const harness::RunResult again = harness::run_scenario(harness::scenario_from(text), 1);
     CHECK(text.starts_with("#" + std::to_string(again.hash) + "\n"));
-    CHECK(again.ordered.size() == (place == 3 ? 2u : 3u));
-    CHECK((again.history.operations[5].completed == trunk.history.operations[5].completed) == (place != 2));
+    CHECK(again.ordered.size() == (index == 3 ? 2u : 3u));
+    CHECK((again.history.operations[5].completed == trunk.history.operations[5].completed) == (index != 2));
     hashes.insert(again.hash);
   }
   CHECK(hashes.size() == 5);
 }
 
 TEST_CASE("why: recording the events leaves the run as it is") {
-  CHECK(record_run(draw(unsynced_topic(), 1).scenario, 1).value().outcome.hash == run_scenario(unsynced_topic(), 1).hash);
+  CHECK(record_run(sample(unsynced_topic(), 1).scenario, 1).value().outcome.hash == run_scenario(unsynced_topic(), 1).hash);
 }
 
 TEST_CASE("why: rewording every sentence of a run leaves its chain as it is") {
   const std::uint64_t seed = seed_that_fails(unsynced_topic(), "lost-write");
-  RunRecord record = record_run(draw(unsynced_topic(), seed).scenario, seed).value();
+  RunRecord record = record_run(sample(unsynced_topic(), seed).scenario, seed).value();
   const auto links = [&] {
     std::vector<std::string> all;
     for (const Violation& violation : record.violations) {
@@ -135,7 +135,7 @@ TEST_CASE("why: of two faults that stand in for each other, neither is necessary
     const bool fails = std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.at.low != 300ms; });
     return reports::Odds{fails ? count : 0, count};
   };
-  const auto parts = try_parts(draw(unsynced_topic(), 1).scenario, 1, measure).parts;
+  const auto parts = try_parts(sample(unsynced_topic(), 1).scenario, 1, measure).parts;
   CHECK(parts[0].need == reports::PartExperiment::Need::either);
   CHECK(parts[0].others == std::vector{parts[2].part});
   CHECK(parts[1].need == reports::PartExperiment::Need::needless);
@@ -186,13 +186,13 @@ TEST_CASE("reason: the sentence may change, the variant and the causes may not")
   CHECK(signature.matches(outcome({{.anomaly = "b", .sentence = "no broker leads it", .variant = "leaderless"}, {"c"}})));
   CHECK_FALSE(signature.matches(outcome({{.anomaly = "b", .sentence = first.sentence, .variant = "out-of-sync"}})));
   CHECK_FALSE(signature.matches(outcome({{"a"}, first})));
-  CHECK(signature.same_harm(outcome({{"a"}, first})));
+  CHECK(signature.same_impact(outcome({{"a"}, first})));
 }
 
 TEST_CASE("reason: a loss has the same impact whichever rule shows it") {
   const Signature signature{"lost-write", {.failed = {"lost-write"}}};
-  CHECK(signature.same_harm({.failed = {"unseen"}}));
-  CHECK_FALSE(signature.same_harm({.failed = {"no-progress"}}));
+  CHECK(signature.same_impact({.failed = {"unseen"}}));
+  CHECK_FALSE(signature.same_impact({.failed = {"no-progress"}}));
 }
 
 TEST_CASE("reason: a failure that needs a planted mistake is not shrunk to one that needs none") {

@@ -13,7 +13,7 @@ using namespace faultline::harness;
 
 TEST_CASE("worker pool: seeds whose processes die are told with the first words of their last seed") {
   std::map<std::uint64_t, std::string> crashes;
-  std::set<std::uint64_t> answers;
+  std::set<std::uint64_t> results;
   const auto work = [](std::uint64_t seed) -> std::string {
     std::signal(SIGABRT, SIG_DFL);  // Catch has a handler of its own
     std::fprintf(stderr, "seed %d\nmore\n", static_cast<int>(seed));
@@ -22,25 +22,25 @@ TEST_CASE("worker pool: seeds whose processes die are told with the first words 
     return "done";
   };
   REQUIRE(run_in_workers({1, 4}, 2, work,
-                         {.on_answer = [&](std::uint64_t seed, const std::string&) { answers.insert(seed); },
+                         {.on_result = [&](std::uint64_t seed, const std::string&) { results.insert(seed); },
                           .on_crash = [&](std::uint64_t seed, std::string how) { crashes[seed] = std::move(how); },
                           .on_tick = [] {},
                           .quiet = true}));
-  CHECK(answers == std::set<std::uint64_t>{1, 3});
+  CHECK(results == std::set<std::uint64_t>{1, 3});
   CHECK(crashes == std::map<std::uint64_t, std::string>{{2, "killed by signal 6 (Aborted): seed 2"},
                                                         {4, "killed by signal 6 (Aborted): seed 4"}});
 }
 
 TEST_CASE("worker pool: once there are enough results, the other workers are not waited for") {
-  int answers = 0;
+  int results = 0;
   const auto work = [](std::uint64_t seed) -> std::string {
     while (seed > 1) ::pause();  // until the worker is killed
     return "done";
   };
   REQUIRE(run_in_workers({1, 1000}, 2, work,
-                         {.on_answer = [&](std::uint64_t, const std::string&) { ++answers; },
+                         {.on_result = [&](std::uint64_t, const std::string&) { ++results; },
                           .on_crash = [](std::uint64_t, const std::string&) {},
                           .on_tick = [] {},
-                          .enough = [&] { return answers == 1; }}));
-  CHECK(answers == 1);
+                          .enough = [&] { return results == 1; }}));
+  CHECK(results == 1);
 }

@@ -7,9 +7,9 @@ namespace faultline::harness {
 
 struct BareRun {
   BareRun(const Scenario& scenario, std::uint64_t seed, sim::World& world)
-      : drawn{scenario, RandomSource(seed)}, run(world, drawn, options) {}
+      : sampled{scenario, RandomSource(seed)}, run(world, sampled, options) {}
 
-  const DrawnScenario drawn;
+  const SampledScenario sampled;
   const RunOptions options{};
   Run run;
   RunState state{run};

@@ -13,16 +13,16 @@ using namespace faultline::harness;
 
 namespace {
 
-Scenario drawn(std::string_view text, std::uint64_t seed) {
+Scenario sampled(std::string_view text, std::uint64_t seed) {
   const ReadScenario read = read_scenario(kafka_system(), text, "run");
   REQUIRE(read.problems.empty());
-  return draw(read.scenario, seed).scenario;
+  return sample(read.scenario, seed).scenario;
 }
 
 }  // namespace
 
 TEST_CASE("cluster plan: one broker is a cluster by itself, and is left to format its own disk") {
-  const Scenario scenario = drawn("duration = \"1s\"\n", 1);
+  const Scenario scenario = sampled("duration = \"1s\"\n", 1);
   REQUIRE_FALSE(is_cluster(scenario));
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 1);
@@ -31,7 +31,7 @@ TEST_CASE("cluster plan: one broker is a cluster by itself, and is left to forma
 }
 
 TEST_CASE("cluster plan: voters are formatted alike, every server knows where they are, and racks go round") {
-  const Scenario scenario = drawn("[cluster]\nbrokers = 4\nracks = 2\n", 1);
+  const Scenario scenario = sampled("[cluster]\nbrokers = 4\nracks = 2\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);
   std::set<std::string> directories;
@@ -60,7 +60,7 @@ TEST_CASE("cluster plan: a broker's node id is the number in its name, and dedic
 }
 
 TEST_CASE("cluster plan: controllers can be processes of their own, and a seed gives other ids") {
-  const Scenario scenario = drawn("[cluster]\nbrokers = 1\ndedicated_controllers = true\n", 1);
+  const Scenario scenario = sampled("[cluster]\nbrokers = 1\ndedicated_controllers = true\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);
   REQUIRE(servers[0].config.process_roles == "broker");
@@ -76,10 +76,10 @@ TEST_CASE("cluster plan: a sampled topology stays within what is asked for, and 
   REQUIRE(read.problems.empty());
   std::set<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const Scenario scenario = draw(read.scenario, seed).scenario;
+    const Scenario scenario = sample(read.scenario, seed).scenario;
     sizes.insert(broker_names(scenario).size());
     REQUIRE(voter_names(scenario).size() <= std::min<std::size_t>(5, broker_names(scenario).size()));
-    REQUIRE(draw(scenario, seed).scenario == scenario);
+    REQUIRE(sample(scenario, seed).scenario == scenario);
   }
   REQUIRE(sizes == std::set<std::size_t>{1, 2, 3, 4, 5, 6, 7, 8, 9});
 }

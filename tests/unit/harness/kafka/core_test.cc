@@ -78,7 +78,7 @@ TEST_CASE("core: a majority of the voters and of the brokers, no more, and every
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);
       sim::World world({});
-      const Core core = draw_core(BareRun(scenario, seed, world).state, nullptr);
+      const Core core = sample_core(BareRun(scenario, seed, world).state, nullptr);
       REQUIRE(core.servers.size() + core.rest.size() == server_names(scenario).size());
       for (const std::string& server : core.rest) REQUIRE_FALSE(core.has(server));
       REQUIRE(core.brokers() == broker_names(scenario).size() / 2 + 1);
@@ -97,10 +97,10 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
     sim::World world({});
     BareRun bare(scenario, seed, world);
     const RunState& state = bare.state;
-    const Core core = draw_core(state, nullptr);
-    REQUIRE(draw_core(state, nullptr).rest == core.rest);
+    const Core core = sample_core(state, nullptr);
+    REQUIRE(sample_core(state, nullptr).rest == core.rest);
     frozen.insert(core.rest);
-    ways.insert(draw_freeze(seed, core.rest.front()));
+    ways.insert(sample_freeze(seed, core.rest.front()));
   }
   REQUIRE(frozen.size() == 3);
   REQUIRE(ways.size() == 4);
@@ -122,7 +122,7 @@ TEST_CASE("core: the core with the most guarantees is chosen") {
   std::size_t promised = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::World world({});
-    promised += draw_core(BareRun(scenario, seed, world).state, &image).has("broker-2") ? 1U : 0U;
+    promised += sample_core(BareRun(scenario, seed, world).state, &image).has("broker-2") ? 1U : 0U;
   }
   REQUIRE(promised == 20);
 }
@@ -141,17 +141,17 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
     const RunResult result = run_scenario(scenario, seed);
     INFO((result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
-    REQUIRE(result.figure("servers_frozen") == 1);
-    REQUIRE(result.figure("partitions_demanded") == 1);
+    REQUIRE(result.metric("servers_frozen") == 1);
+    REQUIRE(result.metric("partitions_demanded") == 1);
     REQUIRE(result.log.vacuity.never_read_to_end.empty());
   }
 }
 
 TEST_CASE("core: missing required progress is a failure, and requiring too little is no pass") {
   // Two of three replicas are there, and all three have to acknowledge.
-  const std::string owes_nothing =
+  const std::string has_nothing_pending =
       std::string(three) + "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
-  const RunResult vacuous = run_scenario(scenario_of(owes_nothing + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
+  const RunResult vacuous = run_scenario(scenario_of(has_nothing_pending + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
   REQUIRE(vacuous.findings.size() == 1);
   REQUIRE(vacuous.findings.front().anomaly == checkers::anomaly::vacuous);
   // The controller cannot fence a silent broker in so short a time. Under this seed the frozen broker is not killed.
@@ -165,7 +165,7 @@ TEST_CASE("core: missing required progress is a failure, and requiring too littl
 TEST_CASE("core: a sampled scenario says which of the two it is, and where a majority cannot be told none is sampled") {
   const Scenario either = scenario_of("[cluster]\nbrokers = 3\n[liveness]\ncore = \"either\"\n");
   std::set<CoreKind> kinds;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(spec_of(draw(either, seed).scenario).liveness.core);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(spec_of(sample(either, seed).scenario).liveness.core);
   REQUIRE(kinds == std::set{CoreKind::all, CoreKind::majority});
   for (const char* text :
        {"[liveness]\ncore = \"majority\"\n[chaos.wipe]\n",

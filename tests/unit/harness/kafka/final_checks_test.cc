@@ -48,7 +48,7 @@ Records read(Env& env, const client::ClusterConfig& config) {
   settings.cluster = config;
   client::Consumer consumer(env, settings);
   consumer.assign({asked_about});
-  consumer.seek(asked_about, client::Place::earliest());
+  consumer.seek(asked_about, client::Position::earliest());
   Records records;
   while (records.size() < sent) {
     auto polled = consumer.poll(1s);
@@ -71,8 +71,8 @@ std::vector<std::string> found_after(const std::function<void(Records&, RunState
     REQUIRE(sleep_until(env.clock.now() + 1s).has_value());  // followers hear of the last watermark
     Records records = read(env, config);
     mislead(records, state);
-    Survey survey(env, state);
-    while (!survey.ask(asked_about, records)) REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
+    FinalChecks final_checks(env, state);
+    while (!final_checks.ask(asked_about, records)) REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
   });
   checkers::Verdict found;
   std::move(state.seen_inside).into(found);

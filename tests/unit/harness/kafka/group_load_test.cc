@@ -62,7 +62,7 @@ TEST_CASE("groups: faults find members and coordinators, and the explicit scenar
       { at = "2s", kind = "kill", when = "producer_ends", node = "actor" }])"});
   const RunResult result = run_scenario(scenario, 1);
   CHECK(result.ordered.size() == 4);
-  const ReadScenario again = read_scenario(kafka_system(), write_scenario(result.drawn), "groups");
+  const ReadScenario again = read_scenario(kafka_system(), write_scenario(result.sampled), "groups");
   REQUIRE(again.problems.empty());
   CHECK(run_scenario(again.scenario, 1).hash == result.hash);
 }
@@ -70,8 +70,8 @@ TEST_CASE("groups: faults find members and coordinators, and the explicit scenar
 TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a client names it") {
   const Scenario scenario = groups_with({"swarm=['clients']", "group[0].topics=['out']"});
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const Scenario drawn = draw(scenario, seed).scenario;
-    CHECK(spec_of(drawn).topics.size() == (spec_of(drawn).pipelines.empty() && spec_of(drawn).groups.empty() ? 1 : 2));
+    const Scenario sampled = sample(scenario, seed).scenario;
+    CHECK(spec_of(sampled).topics.size() == (spec_of(sampled).pipelines.empty() && spec_of(sampled).groups.empty() ? 1 : 2));
   }
 }
 

@@ -70,7 +70,7 @@ TEST_CASE("like: Kafka 3 has neither the new group protocol nor transactions of 
 TEST_CASE("faults: a rack and a list hit each of their nodes") {
   const auto starts = [](const std::string& node) {
     const std::string fault = R"(fault=[{ at = "1s", kind = "kill", restart_after = "1s", node = )" + node + " }]";
-    return run_with({"duration=3s", "cluster.brokers=6", "cluster.racks=3", fault}).figure("broker_starts");
+    return run_with({"duration=3s", "cluster.brokers=6", "cluster.racks=3", fault}).metric("broker_starts");
   };
   const std::uint64_t of_one = starts("'broker-1'");
   CHECK(starts("'rack-1'") == of_one + 1);
@@ -88,8 +88,8 @@ TEST_CASE("groups: a killed member loses records if it commits early, and else g
                 "group=[{ name = 'g', work = '400ms', every = '1ms', commit_every = '100ms', commit = '" + mode + "' }]",
                 "chaos.kill={ node = 'member of g', every = '3s' }"});
   CAPTURE(mode);
-  CHECK((result.log.harm.by_groups.gone > 0) == is_early);
-  CHECK(result.log.harm.by_groups.records > 0);
+  CHECK((result.log.impact.by_groups.gone > 0) == is_early);
+  CHECK(result.log.impact.by_groups.records > 0);
 }
 
 TEST_CASE("groups: a member that works for longer than max_poll_interval leaves, and its records come again") {

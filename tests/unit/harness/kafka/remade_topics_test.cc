@@ -78,8 +78,8 @@ TEST_CASE("remade topics: what is known of a topic ends with it, and a consumer'
   REQUIRE(state.acknowledged.size() == 1);
   REQUIRE(state.deleted_below.empty());
   state.remade.stands("t", second);
-  const std::vector<checkers::LogRecord> places = state.positions_in(partition, 5);
-  REQUIRE(places.size() == 2);
-  REQUIRE(places[0].partition == state.history_partition(partition));
-  REQUIRE(places[1].partition == old_log);
+  const std::vector<checkers::LogRecord> positions = state.positions_in(partition, 5);
+  REQUIRE(positions.size() == 2);
+  REQUIRE(positions[0].partition == state.history_partition(partition));
+  REQUIRE(positions[1].partition == old_log);
 }

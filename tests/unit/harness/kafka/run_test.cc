@@ -31,7 +31,7 @@ Scenario read_file(const std::string& name, const std::vector<std::string>& sett
   return read(file->text, settings);
 }
 
-constexpr std::string_view calm = R"(duration = "3s"
+constexpr std::string_view fault_free = R"(duration = "3s"
 [[topic]]
 name = "t"
 partitions = 2
@@ -68,7 +68,7 @@ std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& res
 }  // namespace
 
 TEST_CASE("run: without faults everything is acknowledged, read, and valid") {
-  const RunResult result = run_scenario(read(calm), 1);
+  const RunResult result = run_scenario(read(fault_free), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   REQUIRE(result.counts.empty());
@@ -77,12 +77,12 @@ TEST_CASE("run: without faults everything is acknowledged, read, and valid") {
   REQUIRE(tested.acknowledged_read == tested.acknowledged);
   REQUIRE(tested.indefinite == 0);
   REQUIRE(tested.never_read_to_end.empty());
-  REQUIRE(result.figure("broker_starts") == 2);  // the second is the audit's
-  REQUIRE(result.figure("records_looked_up") >= tested.acknowledged);
+  REQUIRE(result.metric("broker_starts") == 2);  // the second is the audit's
+  REQUIRE(result.metric("records_looked_up") >= tested.acknowledged);
 }
 
 TEST_CASE("run: the history tells of every record who sent it, and with which key") {
-  const RunResult result = run_scenario(read(calm, {"producer[0].keys=3"}), 1);
+  const RunResult result = run_scenario(read(fault_free, {"producer[0].keys=3"}), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   std::uint64_t keyed = 0;
@@ -107,8 +107,8 @@ TEST_CASE("run: a duplicate is a failure of those producers that are idempotent,
   const std::string network = "[chaos.reset]\nevery = \"100ms\"\n";
   std::uint64_t duplicates = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    REQUIRE(count_of(run_scenario(read(std::string(calm) + network), seed), checkers::anomaly::duplicate) == 0);
-    const RunResult plain = run_scenario(read(std::string(calm) + network, {"producer[0].idempotent=false"}), seed);
+    REQUIRE(count_of(run_scenario(read(std::string(fault_free) + network), seed), checkers::anomaly::duplicate) == 0);
+    const RunResult plain = run_scenario(read(std::string(fault_free) + network, {"producer[0].idempotent=false"}), seed);
     REQUIRE(plain.outcome == RunResult::Outcome::valid);
     duplicates += count_of(plain, checkers::anomaly::duplicate);
   }
@@ -118,7 +118,7 @@ TEST_CASE("run: a duplicate is a failure of those producers that are idempotent,
 TEST_CASE("run: a producer with several sends in flight does not wait for one before the next, and all of them are checked") {
   const auto acknowledged_with = [](const std::string& in_flight) {
     const RunResult result =
-        run_scenario(read(std::string(calm) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
+        run_scenario(read(std::string(fault_free) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
                           {"producer[0].every=1ms", "producer[0].value_bytes=200", "producer[0].in_flight=" + in_flight}),
                      1);
     REQUIRE(result.outcome == RunResult::Outcome::valid);
@@ -139,8 +139,8 @@ TEST_CASE("run: the same scenario and seed give the same run, another seed anoth
 
 TEST_CASE("run: the explicit scenario of a run is the same run") {
   const Scenario scenario = read_file("random", {"duration=10s"});
-  const RunResult drawn = run_scenario(scenario, 3);
-  REQUIRE(run_scenario(drawn.drawn, 3).hash == drawn.hash);
+  const RunResult sampled = run_scenario(scenario, 3);
+  REQUIRE(run_scenario(sampled.sampled, 3).hash == sampled.hash);
 }
 
 TEST_CASE("run: servers do rare things, and wake their fibers in any order, where the scenario says so") {
@@ -148,21 +148,21 @@ TEST_CASE("run: servers do rare things, and wake their fibers in any order, wher
     return std::any_of(result.faults.begin(), result.faults.end(),
                        [](const FaultCount& count) { return count.kind == "buggify"; });
   };
-  const RunResult plain = run_scenario(read(calm), 1);
+  const RunResult plain = run_scenario(read(fault_free), 1);
   REQUIRE_FALSE(rare(plain));
-  const RunResult buggified = run_scenario(read(calm, {"buggify=true"}), 1);
+  const RunResult buggified = run_scenario(read(fault_free, {"buggify=true"}), 1);
   INFO(first_finding(buggified));
   REQUIRE(buggified.outcome == RunResult::Outcome::valid);
   REQUIRE(rare(buggified));
-  const RunResult shuffled = run_scenario(read(calm, {"random_schedule=true"}), 1);
+  const RunResult shuffled = run_scenario(read(fault_free, {"random_schedule=true"}), 1);
   INFO(first_finding(shuffled));
   REQUIRE(shuffled.outcome == RunResult::Outcome::valid);
   REQUIRE(shuffled.hash != plain.hash);
-  REQUIRE(run_scenario(shuffled.drawn, 1).hash == shuffled.hash);
+  REQUIRE(run_scenario(shuffled.sampled, 1).hash == shuffled.hash);
 }
 
 TEST_CASE("run: taking one client away changes nothing in what the others send") {
-  const Scenario whole = read(calm);
+  const Scenario whole = read(fault_free);
   Scenario less = whole;
   spec_of(less).producers[0].count = 1;
   spec_of(less).consumers.clear();
@@ -174,7 +174,7 @@ TEST_CASE("run: taking one client away changes nothing in what the others send")
 }
 
 TEST_CASE("run: a disk that lies about its syncs costs acknowledged records, and both halves of the checkers say so") {
-  const std::string text = std::string(calm) + R"([chaos.lying_flush]
+  const std::string text = std::string(fault_free) + R"([chaos.lying_flush]
 every = "200ms"
 for = "3s"
 share = "1"
@@ -197,7 +197,7 @@ kind = "power_loss"
 
 TEST_CASE("run: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say so") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
+    const RunResult result = run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
     REQUIRE(result.outcome == RunResult::Outcome::safety);
     REQUIRE(count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write) > 0);
     REQUIRE(count_of(result, checkers::anomaly::acknowledged_not_durable) > 8);
@@ -217,10 +217,10 @@ TEST_CASE("run: a wiped sole broker has lost what was acknowledged, and both hal
 
 TEST_CASE("run: clients find a broker again that keeps coming back under another address") {
   const std::string move = "[[fault]]\nkind = \"rename_host\"\nrestart_after = \"100ms\"\nat = ";
-  const RunResult result = run_scenario(read(std::string(calm) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
+  const RunResult result = run_scenario(read(std::string(fault_free) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
-  REQUIRE(result.figure("broker_starts") == 4);
+  REQUIRE(result.metric("broker_starts") == 4);
   const auto moved =
       std::find_if(result.faults.begin(), result.faults.end(), [](const auto& f) { return f.kind == "rename_host"; });
   REQUIRE(moved != result.faults.end());
@@ -231,24 +231,24 @@ TEST_CASE("run: clients find a broker again that keeps coming back under another
 
 TEST_CASE("run: a broker that ends on a sound disk is an unexpected error, also when there are faults of disks in the scenario") {
   // The disk takes up to 2 ms, and the broker waits for one.
-  const std::string text = std::string(calm) +
+  const std::string text = std::string(fault_free) +
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
                            "[[fault]]\nat = \"2999ms\"\nkind = \"slow_disk\"\n";
-  std::uint64_t surprises = 0;
+  std::uint64_t unexpected_errors = 0;
   for (std::uint64_t seed = 1; seed <= 5; ++seed)
-    surprises += count_of(run_scenario(read(text), seed), checkers::anomaly::surprise);
-  REQUIRE(surprises > 0);
+    unexpected_errors += count_of(run_scenario(read(text), seed), checkers::anomaly::unexpected_error);
+  REQUIRE(unexpected_errors > 0);
 }
 
 TEST_CASE("run: a broker that never comes back is a liveness violation, and no safety violation") {
-  const std::string text = std::string(calm) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
+  const std::string text = std::string(fault_free) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
   const RunResult result = run_scenario(read(text), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::no_progress) == 1);
 }
 
 TEST_CASE("run: a partition that takes no write for longer than the scenario allows is a liveness violation") {
-  const std::string text = std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
+  const std::string text = std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
   const RunResult result = run_scenario(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // in both partitions
@@ -257,15 +257,15 @@ TEST_CASE("run: a partition that takes no write for longer than the scenario all
 }
 
 TEST_CASE("run: sends that take longer than is promised are a liveness violation, and no safety violation") {
-  const RunResult quick = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
+  const RunResult quick = run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
-  const RunResult slow = run_scenario(read(std::string(calm) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
+  const RunResult slow = run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
   REQUIRE(slow.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(slow, checkers::anomaly::slow_produce) == 1);
 }
 
 TEST_CASE("run: a run that did not do what its scenario requires is not a pass") {
-  const RunResult result = run_scenario(read(std::string(calm) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
+  const RunResult result = run_scenario(read(std::string(fault_free) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::vacuous);
   REQUIRE(to_string(result.outcome) == "tested nothing");
   REQUIRE(count_of(result, checkers::anomaly::vacuous) == 1);
@@ -286,7 +286,7 @@ TEST_CASE("run: a run in which no client wrote or read anything proves nothing, 
 }
 
 TEST_CASE("run: a fault for the next controller waits until one is elected, and does not happen if none is") {
-  const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\n";
+  const std::string cluster = std::string(fault_free) + "[cluster]\nbrokers = 3\n";
   const std::string waiting =
       "[[fault]]\nat = \"500ms\"\nkind = \"pause\"\nnode = \"next controller\"\ndelay = \"2ms\"\nfor = \"1s\"\n";
   const std::string death = "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"active controller\"\n";
@@ -301,7 +301,7 @@ TEST_CASE("run: a fault for the next controller waits until one is elected, and 
 }
 
 TEST_CASE("run: a broker's disk is replaced where others have its records, and nowhere else") {
-  const std::string cluster = std::string(calm) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
+  const std::string cluster = std::string(fault_free) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
   const std::string wipe = "[[fault]]\nat = \"1s\"\nkind = \"wipe\"\nnode = \"replaceable broker\"\n";
   const auto wipes = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "wipe", &FaultCount::kind) != result.ordered.end();
@@ -339,7 +339,7 @@ TEST_CASE("run: a known mistake that is put back is found, and nothing without i
   std::uint64_t found = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const RunResult result = run_scenario(scenario, seed);
-    REQUIRE(result.drawn.bugs == scenario.bugs);
+    REQUIRE(result.sampled.bugs == scenario.bugs);
     found += count_of(result, checkers::anomaly::acknowledged_not_durable);
   }
   REQUIRE(found > 0);
@@ -375,7 +375,7 @@ TEST_CASE("run: with the page cache for a disk, lost writes are found, and numbe
 }
 
 TEST_CASE("run: who follows a run is told what servers do and what is done to them, and changes nothing by it") {
-  const Scenario scenario = read(std::string(calm) + "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
+  const Scenario scenario = read(std::string(fault_free) + "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
                                  "node = \"leader of t-0\"\n");
   std::vector<checkers::RunEvent> events;
   const RunResult followed = run_scenario(scenario, 1, {.on_event = [&](const RunEvent& event) { events.push_back(event); }});
@@ -396,7 +396,7 @@ TEST_CASE("run: who follows a run is told what servers do and what is done to th
 }
 
 TEST_CASE("run: all times of a result count from the start of the workload, as those of its faults do") {
-  const RunResult result = run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
+  const RunResult result = run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
   REQUIRE(result.set_up_time > Duration::zero());
   REQUIRE(result.history.operations.front().invoked < Time(100ms));
   const auto kill = std::ranges::find(result.history.faults, "kill", &checkers::FaultInterval::name);
@@ -406,7 +406,7 @@ TEST_CASE("run: all times of a result count from the start of the workload, as t
 
 TEST_CASE("run: the history knows its clients and servers by the names of the scenario, also those that started again") {
   const RunResult result =
-      run_scenario(read(std::string(calm) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
+      run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
   const checkers::Names& names = result.history.names;
   std::map<std::string, int> starts;
   for (const auto& [process, name] : names.processes) ++starts[name];

@@ -55,15 +55,15 @@ const FaultSpec* find(const Scenario& scenario, std::string_view id) {
 }  // namespace
 
 TEST_CASE("sampling: the faults of a run are explicit, in order of time, within the workload, and complete") {
-  const Scenario drawn = draw(stormy(), 7).scenario;
-  REQUIRE(drawn.faults.size() > 20);
-  REQUIRE(drawn.chaos == Chaos{});
-  REQUIRE(spec_of(drawn).knobs.empty());
-  for (std::size_t i = 0; i < drawn.faults.size(); ++i) {
-    const FaultSpec& fault = drawn.faults[i];
+  const Scenario sampled = sample(stormy(), 7).scenario;
+  REQUIRE(sampled.faults.size() > 20);
+  REQUIRE(sampled.chaos == Chaos{});
+  REQUIRE(spec_of(sampled).knobs.empty());
+  for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
+    const FaultSpec& fault = sampled.faults[i];
     REQUIRE(fault.at.low == fault.at.high);
     REQUIRE(fault.at.low < 60s);
-    if (i > 0) REQUIRE(drawn.faults[i - 1].at.low <= fault.at.low);
+    if (i > 0) REQUIRE(sampled.faults[i - 1].at.low <= fault.at.low);
     REQUIRE_FALSE(fault.node.empty());
     REQUIRE(fault.restart_after.has_value() == info_of(fault.kind).restart_after.has_value());
     REQUIRE(fault.lasts.has_value() == info_of(fault.kind).lasts.has_value());
@@ -72,16 +72,16 @@ TEST_CASE("sampling: the faults of a run are explicit, in order of time, within 
 
 TEST_CASE("sampling: a sampled scenario is a scenario file, and sampled again it is itself") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const Scenario drawn = draw(stormy(), seed).scenario;
-    const ReadScenario read = read_scenario(kafka_system(), write_scenario(drawn), "stormy");
+    const Scenario sampled = sample(stormy(), seed).scenario;
+    const ReadScenario read = read_scenario(kafka_system(), write_scenario(sampled), "stormy");
     for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "stormy"));
     REQUIRE(read.problems.empty());
-    REQUIRE(read.scenario == drawn);
-    REQUIRE(draw(drawn, seed).scenario == drawn);
+    REQUIRE(read.scenario == sampled);
+    REQUIRE(sample(sampled, seed).scenario == sampled);
   }
 }
 
-TEST_CASE("sampling: seeds differ") { REQUIRE_FALSE(draw(stormy(), 1).scenario == draw(stormy(), 2).scenario); }
+TEST_CASE("sampling: seeds differ") { REQUIRE_FALSE(sample(stormy(), 1).scenario == sample(stormy(), 2).scenario); }
 
 TEST_CASE("sampling: a broker is never cut off from itself") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "60s"
@@ -99,7 +99,7 @@ peer = "brokers"
   REQUIRE(read.problems.empty());
   std::size_t cuts = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    for (const FaultSpec& fault : draw(read.scenario, seed).scenario.faults) {
+    for (const FaultSpec& fault : sample(read.scenario, seed).scenario.faults) {
       REQUIRE(fault.node != fault.peer);
       ++cuts;
     }
@@ -134,21 +134,21 @@ node = "follower of t-0"
                                           "cuts");
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "cuts"));
   REQUIRE(read.problems.empty());
-  std::set<std::pair<std::int64_t, std::size_t>> drawn;
+  std::set<std::pair<std::int64_t, std::size_t>> sampled;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const Scenario one = draw(read.scenario, seed).scenario;
-    drawn.emplace(spec_of(one).cluster.brokers.high, one.faults.size());
+    const Scenario one = sample(read.scenario, seed).scenario;
+    sampled.emplace(spec_of(one).cluster.brokers.high, one.faults.size());
     REQUIRE(read_scenario(kafka_system(), write_scenario(one), "cuts").problems.empty());
   }
-  REQUIRE(drawn == std::set<std::pair<std::int64_t, std::size_t>>{{1, 1}, {2, 3}, {3, 4}});
+  REQUIRE(sampled == std::set<std::pair<std::int64_t, std::size_t>>{{1, 1}, {2, 3}, {3, 4}});
 }
 
 TEST_CASE("sampling: taking a family away moves no fault of another") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const Scenario whole = draw(stormy(), seed).scenario;
+    const Scenario whole = sample(stormy(), seed).scenario;
     Scenario less = stormy();
     less.chaos.families.erase("power_loss");
-    const Scenario without = draw(less, seed).scenario;
+    const Scenario without = sample(less, seed).scenario;
     for (const FaultSpec& fault : without.faults) {
       const FaultSpec* same = find(whole, fault.id);
       REQUIRE(same != nullptr);
@@ -164,8 +164,8 @@ TEST_CASE("sampling: taking an explicit fault away moves nothing, not even of th
   whole.faults.back().at = {21s, 25s};
   Scenario less = whole;
   less.faults.erase(less.faults.begin());
-  const Scenario a = draw(whole, 3).scenario;
-  const Scenario b = draw(less, 3).scenario;
+  const Scenario a = sample(whole, 3).scenario;
+  const Scenario b = sample(less, 3).scenario;
   REQUIRE(b.faults.size() + 1 == a.faults.size());
   for (const FaultSpec& fault : b.faults) {
     REQUIRE(find(a, fault.id) != nullptr);
@@ -176,10 +176,10 @@ TEST_CASE("sampling: taking an explicit fault away moves nothing, not even of th
 TEST_CASE("sampling: taking a client away moves only the faults that hit it") {
   std::size_t of_the_client = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const Scenario whole = draw(stormy(), seed).scenario;
+    const Scenario whole = sample(stormy(), seed).scenario;
     Scenario less = stormy();
     spec_of(less).producers[0].count = 2;
-    const Scenario without = draw(less, seed).scenario;
+    const Scenario without = sample(less, seed).scenario;
     REQUIRE(whole.faults.size() == without.faults.size());
     for (std::size_t i = 0; i < whole.faults.size(); ++i) {
       if (whole.faults[i].peer == "writer-2") {
@@ -199,15 +199,15 @@ TEST_CASE("sampling: the swarm switches each family, knob and client on its own,
   std::size_t with_both = 0;
   std::size_t with_reader = 0;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-    const DrawnScenario drawn = draw(scenario, seed);
-    const bool power_loss = find(drawn.scenario, "power_loss-0") != nullptr;
-    const bool reset = find(drawn.scenario, "reset-0") != nullptr;
-    const auto& mask = drawn.mask;
+    const SampledScenario sampled = sample(scenario, seed);
+    const bool power_loss = find(sampled.scenario, "power_loss-0") != nullptr;
+    const bool reset = find(sampled.scenario, "reset-0") != nullptr;
+    const auto& mask = sampled.mask;
     REQUIRE(power_loss == (std::find(mask.begin(), mask.end(), "chaos.power_loss off") == mask.end()));
-    REQUIRE(spec_of(drawn.scenario).producers.size() == 1);
+    REQUIRE(spec_of(sampled.scenario).producers.size() == 1);
     with_power_loss += power_loss ? 1 : 0;
     with_both += power_loss && reset ? 1 : 0;
-    with_reader += spec_of(drawn.scenario).consumers.size();
+    with_reader += spec_of(sampled.scenario).consumers.size();
   }
   REQUIRE(with_power_loss > 70);
   REQUIRE(with_power_loss < 130);
@@ -220,14 +220,14 @@ TEST_CASE("sampling: the swarm switches each family, knob and client on its own,
 TEST_CASE("sampling: what the code does of its own accord is switched by the swarm, and stands in the sampled scenario") {
   Scenario scenario = stormy();
   scenario.buggify = true;
-  REQUIRE(draw(scenario, 1).scenario.buggify);  // this swarm is of knobs alone
+  REQUIRE(sample(scenario, 1).scenario.buggify);  // this swarm is of knobs alone
   scenario.swarm = {SwarmGroup::code};
   std::size_t with_buggify = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const Scenario drawn = draw(scenario, seed).scenario;
-    REQUIRE_FALSE(drawn.random_schedule);
-    REQUIRE(draw(drawn, seed).scenario.buggify == drawn.buggify);
-    with_buggify += drawn.buggify ? 1 : 0;
+    const Scenario sampled = sample(scenario, seed).scenario;
+    REQUIRE_FALSE(sampled.random_schedule);
+    REQUIRE(sample(sampled, seed).scenario.buggify == sampled.buggify);
+    with_buggify += sampled.buggify ? 1 : 0;
   }
   REQUIRE(with_buggify > 30);
   REQUIRE(with_buggify < 70);
@@ -237,11 +237,11 @@ TEST_CASE("sampling: a knob's value is in the broker's configuration of the run"
   Scenario scenario = stormy();
   scenario.swarm.clear();
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const Scenario drawn = draw(scenario, seed).scenario;
-    const std::int64_t bytes = std::stoll(spec_of(drawn).cluster.config.at("log.segment.bytes").text);
+    const Scenario sampled = sample(scenario, seed).scenario;
+    const std::int64_t bytes = std::stoll(spec_of(sampled).cluster.config.at("log.segment.bytes").text);
     REQUIRE(bytes >= 4096);
     REQUIRE(bytes <= 65536);
-    const std::string flush = spec_of(drawn).cluster.config.at("log.flush.interval.messages").text;
+    const std::string flush = spec_of(sampled).cluster.config.at("log.flush.interval.messages").text;
     REQUIRE((flush == "1" || flush == "10"));
   }
 }
@@ -253,9 +253,9 @@ TEST_CASE("sampling: no seed cuts the core to a majority while an admin changes 
   spec_of(scenario).admins.push_back({.name = "operator", .actions = {AdminAction::change_voters}});
   std::size_t cut = 0;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    const Scenario drawn = draw(scenario, seed).scenario;
-    const bool majority = spec_of(drawn).liveness.core == CoreKind::majority;
-    REQUIRE(spec_of(drawn).admins.size() == (majority ? spec_of(scenario).admins.size() - 1 : spec_of(scenario).admins.size()));
+    const Scenario sampled = sample(scenario, seed).scenario;
+    const bool majority = spec_of(sampled).liveness.core == CoreKind::majority;
+    REQUIRE(spec_of(sampled).admins.size() == (majority ? spec_of(scenario).admins.size() - 1 : spec_of(scenario).admins.size()));
     cut += majority ? 1 : 0;
   }
   REQUIRE(cut > 10);
@@ -271,12 +271,12 @@ TEST_CASE("sampling: seeds have clusters of different shapes") {
   spec_of(scenario).topics.front().partitions = {1, 3};
   std::set<std::tuple<std::int64_t, bool, std::int64_t, std::int64_t>> shapes;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
-    const Scenario drawn = draw(scenario, seed).scenario;
-    const Cluster& cluster = spec_of(drawn).cluster;
+    const Scenario sampled = sample(scenario, seed).scenario;
+    const Cluster& cluster = spec_of(sampled).cluster;
     REQUIRE(cluster.racks.low == cluster.racks.high);
     REQUIRE(cluster.dedicated_controllers.low == cluster.dedicated_controllers.high);
     shapes.emplace(cluster.brokers.high, cluster.dedicated_controllers.high, cluster.racks.high,
-                   spec_of(drawn).topics.front().partitions.high);
+                   spec_of(sampled).topics.front().partitions.high);
   }
   REQUIRE(shapes.size() == 4 * 2 * 3 * 3);
 }

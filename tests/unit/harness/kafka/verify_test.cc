@@ -52,7 +52,7 @@ Verified verified_during(const verify::Plan& plan, const std::function<void(Clus
     promises.exactly_once_groups = {plan.copying_group()};
     if (plan.group_protocol == client::GroupProtocol::consumer)
       promises.member_epoch_groups = {plan.reading_group(), plan.copying_group()};
-    verified.verdict = checkers::judge_log(recording.recorder.history(), promises);
+    verified.verdict = checkers::check_run_log(recording.recorder.history(), promises);
     verified.outages = verify::write_outages(recording.recorder.history(), load_end, 1s);
   });
   cluster.run_until([&] { return started; }, 1min);
@@ -78,10 +78,10 @@ TEST_CASE("verify: groups and transactions of each protocol lose nothing while o
     }
   });
   CHECK(verified.verdict.outcome == checkers::Verdict::Outcome::valid);
-  CHECK_FALSE(verified.verdict.harm.any());
-  CHECK(verified.verdict.harm.by_groups.records > 100);
+  CHECK_FALSE(verified.verdict.impact.any());
+  CHECK(verified.verdict.impact.by_groups.records > 100);
   CHECK(verified.have_groups_caught_up);
-  CHECK(verified.verdict.harm.by_groups.unknown == 0);
+  CHECK(verified.verdict.impact.by_groups.unknown == 0);
   CHECK(verified.final_read.unread.empty());
   CHECK_FALSE(verified.outages.empty());
   CHECK(verified.left == 0);

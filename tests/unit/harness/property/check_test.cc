@@ -56,7 +56,7 @@ TEST_CASE("property: one that holds is asked of every seed, in this process") {
 }
 
 TEST_CASE("property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
-  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.figure("broker_starts") == 2; };
+  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.metric("broker_starts") == 2; };
   const CheckResult result = check_property(lone_broker, {1, 10}, starts_for_audit_only);
   INFO(result);
   REQUIRE_FALSE(result);
@@ -72,9 +72,9 @@ TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too 
   const auto busy = [](const harness::RunResult& run) { return run.log.vacuity.acknowledged >= 60; };
   const CheckResult result = check_property(lone_broker, {1, 10}, busy, {.jobs = 2});
   REQUIRE_FALSE(result);
-  harness::Scenario calm = result.counterexample->scenario;
-  calm.faults.clear();
-  CHECK(busy(harness::run_scenario(calm, result.counterexample->seed)));
+  harness::Scenario fault_free = result.counterexample->scenario;
+  fault_free.faults.clear();
+  CHECK(busy(harness::run_scenario(fault_free, result.counterexample->seed)));
 }
 
 TEST_CASE("property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {

@@ -90,7 +90,7 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
       }
     });
   });
-  int answered = 0;
+  int responded = 0;
   open_world(IoBackend::epoll)->run([&](Env& env) {
     const std::unique_ptr<Stream> stream = env.network.connect(where.get_future().get(), test_deadline(env)).value();
     for (int i = 0; i < rounds; ++i) {
@@ -98,11 +98,11 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
       write_all(*stream, as_bytes(text), test_deadline(env)).value();
       std::string echo(text.size(), ' ');
       read_exactly(*stream, {reinterpret_cast<std::uint8_t*>(echo.data()), echo.size()}, test_deadline(env)).value();
-      answered += echo == text ? 1 : 0;
+      responded += echo == text ? 1 : 0;
     }
   });
   server.join();
-  CHECK(answered == rounds);
+  CHECK(responded == rounds);
 }
 
 // Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had left in them

@@ -128,7 +128,7 @@ TEST_CASE("network: hundreds of connections talk at the same time") {
       }
       connections.join();
     });
-    int answered = 0;
+    int responded = 0;
     TaskGroup clients(nodes.a.tasks);
     for (int i = 0; i < count; ++i) {
       clients.spawn("client", [&, i] {
@@ -138,11 +138,11 @@ TEST_CASE("network: hundreds of connections talk at the same time") {
           send(nodes.a, *stream, text);
           CHECK(receive(nodes.a, *stream, text.size()) == text);
         }
-        ++answered;
+        ++responded;
       });
     }
     clients.join();
     servers.join();
-    CHECK(answered == count);
+    CHECK(responded == count);
   });
 }

@@ -26,7 +26,7 @@ enum class Action : std::uint8_t {
 
 constexpr int action_count = static_cast<int>(Action::count);
 
-WorldOptions draw_world(const ChaosOptions& options, RandomStream& random) {
+WorldOptions sample_world(const ChaosOptions& options, RandomStream& random) {
   WorldOptions world;
   world.seed = options.seed;
   world.voters = static_cast<int>(random.between(3, 7));
@@ -38,7 +38,7 @@ WorldOptions draw_world(const ChaosOptions& options, RandomStream& random) {
   return world;
 }
 
-Weather draw_weather(RandomStream& random) {
+Weather sample_weather(RandomStream& random) {
   Weather weather;
   weather.lose = {static_cast<std::uint32_t>(random.below(2) * random.below(20)), 100};
   weather.repeat = {static_cast<std::uint32_t>(random.below(2) * random.below(20)), 100};
@@ -51,8 +51,8 @@ Weather draw_weather(RandomStream& random) {
 class Chaos {
  public:
   explicit Chaos(const ChaosOptions& options)
-      : options_(options), random_(RandomSource(options.seed).stream("chaos")), world_(draw_world(options, random_)) {
-    world_.weather = draw_weather(random_);
+      : options_(options), random_(RandomSource(options.seed).stream("chaos")), world_(sample_world(options, random_)) {
+    world_.weather = sample_weather(random_);
     for (int action = 0; action < action_count; ++action) weights_.push_back(random_.below(3) == 0 ? 0 : random_.below(10) + 1);
     weights_[static_cast<std::size_t>(Action::propose)] = 15;
     if (!options.members_change) weight(Action::add_voter) = weight(Action::remove_voter) = weight(Action::wipe) = 0;
@@ -67,13 +67,13 @@ class Chaos {
     const Time end = world_.now() + options_.faults;
     while (world_.now() < end && !world_.violation()) {
       if (churn_) {
-        strike_next_leader();
+        hit_next_leader();
       } else {
         world_.run_for(random_.exponential(pause_));
         act();
       }
     }
-    if (!world_.violation()) heal_and_judge();
+    if (!world_.violation()) heal_and_check();
     result_.violation = world_.violation();
     result_.steps = world_.steps();
     result_.committed = world_.oracle().committed_end().value();
@@ -98,8 +98,8 @@ class Chaos {
   }
 
   /// Waits for a leader, cuts some of its links, gives it something to do, and then crashes or isolates it.
-  void strike_next_leader() {
-    if (options_.members_change && random_.chance({1, 6})) calm();
+  void hit_next_leader() {
+    if (options_.members_change && random_.chance({1, 6})) fault_free();
     const Time limit = world_.now() + 500ms;
     while (world_.now() < limit && world_.leader() < 0 && !world_.violation()) {
       world_.run_for(1ms);
@@ -125,7 +125,7 @@ class Chaos {
   }
 
   /// All nodes come to know what is committed, and keep that through a crash.
-  void calm() {
+  void fault_free() {
     world_.heal();
     revive(1);
     world_.run_for(400ms);
@@ -157,9 +157,9 @@ class Chaos {
     if (world_.violation()) return;
     revive(8);
     const std::uint64_t total = std::accumulate(weights_.begin(), weights_.end(), std::uint64_t{0});
-    std::uint64_t drawn = random_.below(total);
+    std::uint64_t sampled = random_.below(total);
     int action = 0;
-    while (drawn >= weights_[static_cast<std::size_t>(action)]) drawn -= weights_[static_cast<std::size_t>(action++)];
+    while (sampled >= weights_[static_cast<std::size_t>(action)]) sampled -= weights_[static_cast<std::size_t>(action++)];
     take(static_cast<Action>(action));
     if (random_.chance({1, 20})) suspect(any());
   }
@@ -267,7 +267,7 @@ class Chaos {
     world_.restart(node);
   }
 
-  void heal_and_judge() {
+  void heal_and_check() {
     world_.weather = Weather();
     world_.heal();
     for (int i = 0; i < world_.size(); ++i) world_.restart(i);
@@ -287,12 +287,12 @@ class Chaos {
         if (!deaf) world_.cut(node, other);
       }
     }
-    judge_progress(healthy);
+    check_progress(healthy);
   }
 
   /// Within some election timeouts something new is committed, and all the healthy have it.
-  void judge_progress(const std::vector<int>& healthy) {
-    result_.judged_progress = 1;
+  void check_progress(const std::vector<int>& healthy) {
+    result_.checked_progress = 1;
     const Index target = world_.oracle().committed_end() + 2;
     const Time limit = world_.now() + 5s;
     while (world_.now() < limit && !world_.violation()) {

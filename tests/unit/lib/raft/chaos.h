@@ -40,7 +40,7 @@ struct ChaosResult {
   std::uint64_t restored = 0;
   std::uint64_t reads = 0;
   std::uint64_t transfers = 0;
-  std::uint64_t judged_progress = 0;
+  std::uint64_t checked_progress = 0;
 };
 
 ChaosResult run_chaos(const ChaosOptions& options);

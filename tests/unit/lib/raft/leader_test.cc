@@ -49,13 +49,13 @@ TEST_CASE("thesis 4.2.1: an observer is made a voter when it has caught up, unle
   CHECK(asked(talk, add) == Rejection::not_caught_up);  // it may have died since: it is asked
   talk.hear(9, term, accepted(2));
   CHECK(asked(talk, add) == Rejection::not_caught_up);  // a response to what was sent before
-  AppendAccepted answer = accepted(2);
-  answer.read_round = 1;
-  talk.hear(9, term, answer);
+  AppendAccepted response = accepted(2);
+  response.read_round = 1;
+  talk.hear(9, term, response);
   talk.pass(1s);
   CHECK(asked(talk, add) == Rejection::not_caught_up);
-  answer.read_round = 2;
-  talk.hear(9, term, answer);
+  response.read_round = 2;
+  talk.hear(9, term, response);
   CHECK(asked(talk, add) == Rejection::none);
 }
 

@@ -22,7 +22,7 @@ void add(ChaosResult& total, const ChaosResult& result) {
   total.snapshots += result.snapshots;
   total.reads += result.reads;
   total.transfers += result.transfers;
-  total.judged_progress += result.judged_progress;
+  total.checked_progress += result.checked_progress;
 }
 
 struct Hunt {
@@ -68,7 +68,7 @@ TEST_CASE("model: no seed breaks a promise of figure 3 of the paper, and the hea
   CHECK(total.snapshots > 2'000);
   CHECK(total.reads > 500);
   CHECK(total.transfers > 200);
-  CHECK(total.judged_progress > seeds * 9 / 10);
+  CHECK(total.checked_progress > seeds * 9 / 10);
 }
 
 TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing") {

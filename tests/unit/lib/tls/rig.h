@@ -59,9 +59,9 @@ struct Rig {
     static_cast<void>(stream.shutdown_write());
   }
   static void greet(Env&, Stream& stream) {
-    std::array<std::uint8_t, 5> answer{};
-    if (write_all(stream, as_bytes("hello"), no_deadline) && read_exactly(stream, answer, no_deadline))
-      REQUIRE(as_text(answer) == "hello");
+    std::array<std::uint8_t, 5> response{};
+    if (write_all(stream, as_bytes("hello"), no_deadline) && read_exactly(stream, response, no_deadline))
+      REQUIRE(as_text(response) == "hello");
   }
 
   sim::World world;
