@@ -32,7 +32,7 @@ inline constexpr Probe log_starts_over{"log_starts_over", "a follower begins to 
 inline constexpr Probe producers_read_back{"producers_read_back",
                                            "a truncation has to read the state of producers from the segments"};
 inline constexpr Probe damaged_log_repaired{
-    "damaged_log_mended", "a segment was written anew with batches of another replica, and its log is not yet open"};
+    "damaged_log_repaired", "a segment was written anew with batches of another replica, and its log is not yet open"};
 inline constexpr Probe damaged_log_cut{"damaged_log_cut", "a damaged log is about to be cut at its first bad batch"};
 inline constexpr Probe log_start_raised{"log_start_raised",
                                         "a log has saved a new start, and has not yet removed the segments below it"};

@@ -16,7 +16,7 @@ inline constexpr TracePoint trace_log_no_space{"log.no_space", TraceLevel::warni
 inline constexpr TracePoint trace_log_synced{"log.synced", TraceLevel::debug};
 inline constexpr TracePoint trace_log_rolled{"log.rolled", TraceLevel::debug};
 inline constexpr TracePoint trace_log_corrupt_read{"log.corrupt_read", TraceLevel::error};
-inline constexpr TracePoint trace_log_repaired{"log.mended", TraceLevel::warning};
+inline constexpr TracePoint trace_log_repaired{"log.repaired", TraceLevel::warning};
 inline constexpr TracePoint trace_log_truncated{"log.truncated", TraceLevel::info};
 inline constexpr TracePoint trace_log_remove_failed{"log.remove_failed", TraceLevel::warning};
 inline constexpr TracePoint trace_log_cleaning{"log.cleaning", TraceLevel::info};

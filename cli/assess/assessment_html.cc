@@ -34,7 +34,7 @@ std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& 
   const Assessment::BadCell* cell = assessment.bad_cell(row, column);
   if (cell == nullptr) return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
   const std::string metric = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
-  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "harm", metric,
+  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "impact", metric,
                      cell->remedy ? remedy_link(*cell) : "");
 }
 

@@ -5,6 +5,7 @@
 #include "base/shell_quote.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
+#include "harness/scenario/aliases.h"
 #include "reports/page/page.h"
 
 namespace faultline::cli {
@@ -24,7 +25,7 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
   failure.scenario = TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
 
-  failure.rule = summary->anomaly;
+  failure.rule = harness::current_rule_name(summary->anomaly);
   failure.origin = summary->origin;
   failure.impact_as_found = summary->impact_as_found;
   failure.needs = summary->needs;

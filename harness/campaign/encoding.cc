@@ -29,7 +29,7 @@ void list_fields(const JsonFields& field, WitnessSpan& it) {
 }
 
 void list_fields(const JsonFields& field, RunOutcome& it) {
-  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash)("harm", it.impact);
+  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash)("impact", it.impact);
 }
 
 void list_fields(const JsonFields& field, Violation& it) {

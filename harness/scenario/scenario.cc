@@ -49,7 +49,7 @@ static void describe(Fields& fields, FaultFamily& family) {
 static void describe(Fields& fields, Branch& branch) {
   fields.add("at", branch.at, required);
   fields.add("seed", branch.seed);
-  fields.add("calm", branch.fault_free);
+  fields.add("fault_free", branch.fault_free);
 }
 
 void describe(Fields& fields, Scenario& scenario) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/scenario/aliases.h"
 #include "harness/scenario/setting.h"
 #include "harness/scenario/toml_parser.h"
 #include "harness/system.h"
@@ -19,6 +20,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
     const Result<> applied = apply_setting(parsed.root, settings[i], number);
     if (!applied && problems.all_was_parsed()) problems.unreadable({}, {0, number}, applied.error().detail);
   }
+
+  resolve_aliases(parsed.root);
 
   ReadScenario read{Scenario(system), {}};
   read.scenario.name = name;

@@ -41,7 +41,7 @@ std::string outcomes_html(const Overview& overview) {
   for (const OutcomeCount& outcome : overview.statistics.outcomes) {
     const bool is_valid = outcome.verdict == "valid";
     const bool is_affected = outcome.verdict.starts_with("valid");
-    const char* problem_tone = is_affected ? "harmed" : "bad";
+    const char* problem_tone = is_affected ? "affected" : "bad";
     rows += bar_html(outcome.verdict, outcome.runs, overview.statistics.runs(), is_valid ? "good" : problem_tone);
     if (is_valid || outcome.seeds.empty()) continue;
     rows += fmt::format("<p class=\"aside seeds\">seed{} {}{}</p>\n", outcome.runs == 1 ? "" : "s",

@@ -76,11 +76,11 @@ std::string url_path(std::string_view path) {
 
 std::string_view tone_of(const Summary& summary) {
   if (summary.verdict != "valid") return "bad";
-  return summary.impact.any() ? "harmed" : "good";
+  return summary.impact.any() ? "affected" : "good";
 }
 
 std::string verdict_html(const Overview& overview) {
-  const char* passing_tone = overview.warns ? "harmed" : "good";
+  const char* passing_tone = overview.warns ? "affected" : "good";
   const std::string_view tone = overview.failed ? "bad" : passing_tone;
   return fmt::format(R"(<b class="verdict {}">{}</b> {})", tone, markup(overview.verdict), element("code", overview.name));
 }

@@ -21,7 +21,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint log_closed{"replicas.log_closed", TraceLevel::warning};
-constexpr TracePoint log_repaired{"replicas.log_mended", TraceLevel::warning};
+constexpr TracePoint log_repaired{"replicas.log_repaired", TraceLevel::warning};
 constexpr TracePoint log_trimmed{"replicas.log_trimmed", TraceLevel::warning};
 constexpr TracePoint log_cut{"replicas.log_cut", TraceLevel::warning};
 constexpr TracePoint log_dropped{"replicas.log_dropped", TraceLevel::warning};

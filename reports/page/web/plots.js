@@ -9,7 +9,7 @@ function probabilityPlots() {
   const percent = odds => (odds.runs ? (100 * odds.failed) / odds.runs : null);
   const rows = explanation.curve.map(outlook => [
     outlook.at_ns / 1e9,
-    percent(outlook.calm),
+    percent(outlook["calm"]),
     percent(outlook.as_planned),
   ]);
   const plot = {
