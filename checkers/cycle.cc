@@ -4,7 +4,8 @@
 
 namespace faultline::checkers {
 
-void list_operations(CycleNode& node, std::size_t count, const std::function<std::string(std::size_t)>& text_of) {
+void list_operations(CycleNode& node, std::size_t count,
+                     const std::function<std::string(std::size_t)>& text_of) {
   constexpr std::size_t listed_in_full = 4;
   const std::optional<std::size_t> entered_at = node.entered_at;
   const std::optional<std::size_t> left_at = node.left_at;
@@ -22,7 +23,8 @@ void list_operations(CycleNode& node, std::size_t count, const std::function<std
   }
 }
 
-std::vector<CycleNode> list_cycle(std::size_t length, const std::function<CycleNode(std::size_t)>& node_at) {
+std::vector<CycleNode> list_cycle(std::size_t length,
+                                  const std::function<CycleNode(std::size_t)>& node_at) {
   constexpr std::size_t head = 9;
   constexpr std::size_t tail = 3;
   std::vector<CycleNode> nodes;

@@ -1,5 +1,6 @@
-// A cycle of dependencies between transactions, in the form in which a report draws it: each transaction with its operations, and
-// each edge between the two operations that prove it. Elle draws its anomalies in the same way.
+// A cycle of dependencies between transactions, in the form in which a report draws it: each
+// transaction with its operations, and each edge between the two operations that prove it. Elle
+// draws its anomalies in the same way.
 #pragma once
 
 #include <cstddef>
@@ -13,24 +14,28 @@ namespace faultline::checkers {
 /// A transaction in a cycle, with its edge to the next transaction. The edge of the last node leads
 /// to the first node.
 struct CycleNode {
-  std::string name{};  // The name used in `because`, such as "T1".
+  std::string name{};                     // The name used in `because`, such as "T1".
   std::string origin{};                   // "op 17, process 2"
   std::vector<std::string> operations{};  // "append(x, 3)"
   /// The operation at which the incoming edge ends, and the operation at which the outgoing edge
   /// begins. An unset value means that the edge concerns the whole transaction.
   std::optional<std::size_t> entered_at{};
   std::optional<std::size_t> left_at{};
-  std::string dependency{};  // The kind of dependency, such as "ww" or "realtime". It is empty if the node stands for omitted transactions.
+  /// The kind of dependency, such as "ww" or "realtime". It is empty if the node stands for omitted
+  /// transactions.
+  std::string dependency{};
   std::string because{};
 };
 
 /// Gives `node` the texts of its `count` operations. If there are many, lists only the first
 /// operation and those that the edges touch, and says how many lie between them. Before the call,
 /// `entered_at` and `left_at` index all operations. Afterwards they index the listed operations.
-void list_operations(CycleNode& node, std::size_t count, const std::function<std::string(std::size_t)>& text_of);
+void list_operations(CycleNode& node, std::size_t count,
+                     const std::function<std::string(std::size_t)>& text_of);
 
 /// Returns the nodes of a cycle of `length` transactions. A single node stands for the middle of a
 /// long cycle.
-std::vector<CycleNode> list_cycle(std::size_t length, const std::function<CycleNode(std::size_t)>& node_at);
+std::vector<CycleNode> list_cycle(std::size_t length,
+                                  const std::function<CycleNode(std::size_t)>& node_at);
 
 }  // namespace faultline::checkers

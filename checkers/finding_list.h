@@ -41,7 +41,8 @@ class FindingList {
   }
 
   bool has_failure() const {
-    return std::any_of(kinds_.begin(), kinds_.end(), [](const Kind& kind) { return kind.total.failure; });
+    return std::any_of(kinds_.begin(), kinds_.end(),
+                       [](const Kind& kind) { return kind.total.failure; });
   }
 
   /// Adds findings that are already built.
@@ -54,7 +55,8 @@ class FindingList {
 
   /// Moves all findings into `verdict`: failures first, and causes before their consequences.
   void into(Verdict& verdict) && {
-    std::sort(kinds_.begin(), kinds_.end(), [](const Kind& a, const Kind& b) { return a.sort_key() < b.sort_key(); });
+    std::sort(kinds_.begin(), kinds_.end(),
+              [](const Kind& a, const Kind& b) { return a.sort_key() < b.sort_key(); });
     for (Kind& kind : kinds_) {
       verdict.counts.push_back(kind.total);
       std::move(kind.findings.begin(), kind.findings.end(), std::back_inserter(verdict.findings));

@@ -1,4 +1,5 @@
-// FlatIndex: a hash index over the rows of a vector that the caller owns, for the inner loops of the checkers.
+// FlatIndex: a hash index over the rows of a vector that the caller owns, for the inner loops of
+// the checkers.
 //
 // The index uses open addressing with linear probing over 32-bit row numbers, so that the table for
 // 50,000 rows takes one megabyte and stays in the cache. The rows hold the keys, and only the
@@ -21,13 +22,16 @@ inline constexpr std::uint32_t no_row = std::numeric_limits<std::uint32_t>::max(
 class FlatIndex {
  public:
   /// Reserves room for `rows` rows.
-  explicit FlatIndex(std::size_t rows = 0) : slots_(std::bit_ceil(rows * inverse_load + neighbours), no_row) {}
+  explicit FlatIndex(std::size_t rows = 0)
+      : slots_(std::bit_ceil(rows * inverse_load + neighbours), no_row) {}
 
   /// Hashes a key that consists of two numbers. Sixteen consecutive values of `b` share a cache
   /// line of the table, because values and offsets come in runs. If the hash scattered them, every
   /// lookup would miss the cache.
   static std::uint64_t hash(std::uint64_t a, std::uint64_t b) {
-    const std::uint64_t run = mix64(a ^ 0x9e3779b97f4a7c15u, (b / neighbours) ^ 0xd6e8feb86659fd93u) * 0xa0761d6478bd642fu;
+    const std::uint64_t run =
+        mix64(a ^ 0x9e3779b97f4a7c15u, (b / neighbours) ^ 0xd6e8feb86659fd93u) *
+        0xa0761d6478bd642fu;
     return ((run >> 20) & ~(neighbours - 1)) | (b % neighbours);
   }
 
@@ -56,7 +60,9 @@ class FlatIndex {
   static constexpr std::size_t inverse_load = 4;
   static constexpr std::uint64_t neighbours = 16;
 
-  std::size_t first_slot(std::uint64_t hash) const { return static_cast<std::size_t>(hash) & (slots_.size() - 1); }
+  std::size_t first_slot(std::uint64_t hash) const {
+    return static_cast<std::size_t>(hash) & (slots_.size() - 1);
+  }
 
   void place(std::uint64_t hash, std::uint32_t row) {
     std::size_t slot = first_slot(hash);

@@ -67,7 +67,8 @@ std::vector<EventRef> events_in_order(const LogHistory& history) {
 
 Subject LogHistory::subject(PartitionIndex id) const {
   const auto known = topic_partitions.find(id);
-  return known == topic_partitions.end() ? Subject(partitions[id.value()]) : Subject(partitions[id.value()], known->second);
+  return known == topic_partitions.end() ? Subject(partitions[id.value()])
+                                         : Subject(partitions[id.value()], known->second);
 }
 
 namespace {
@@ -79,8 +80,10 @@ std::string records_text(const LogHistory& history, const LogOperation& operatio
   std::string text;
   std::uint32_t shown = 0;
   for (const LogRecord& record : history.records_of(operation)) {
-    if (shown == records_shown) return text + fmt::format(" and {} more", operation.record_count - shown);
-    if (operation.kind == OperationKind::txn) text += shown < operation.sent_count ? " send" : " poll";
+    if (shown == records_shown)
+      return text + fmt::format(" and {} more", operation.record_count - shown);
+    if (operation.kind == OperationKind::txn)
+      text += shown < operation.sent_count ? " send" : " poll";
     text += fmt::format(" {}", history.partition_name(record.partition));
     if (record.offset != no_offset) text += fmt::format("@{}", record.offset);
     if (has_values(operation.kind)) text += "=" + history.names.value(record.value);
@@ -101,13 +104,16 @@ std::string group_text(const LogHistory& history, const LogOperation& operation)
 
 std::string action_text(const LogHistory& history, std::uint32_t index) {
   const LogOperation& operation = history.operations[index];
-  std::string text = fmt::format("{}{}", operation.final_read ? "final " : "", to_string(operation.kind));
+  std::string text =
+      fmt::format("{}{}", operation.final_read ? "final " : "", to_string(operation.kind));
   text += records_text(history, operation);
   if (operation.end_offset != no_offset) {
-    text += fmt::format(", end of {} at {}", history.partition_name(operation.end_partition), operation.end_offset);
+    text += fmt::format(", end of {} at {}", history.partition_name(operation.end_partition),
+                        operation.end_offset);
   }
   text += group_text(history, operation);
-  if (operation.acks != Acks::all) text += fmt::format(", acks={}", static_cast<int>(operation.acks));
+  if (operation.acks != Acks::all)
+    text += fmt::format(", acks={}", static_cast<int>(operation.acks));
   text += fmt::format(": {}", to_string(operation.told()));
   if (operation.error != 0) text += fmt::format(" ({})", history.errors[operation.error]);
   return text;
@@ -115,9 +121,11 @@ std::string action_text(const LogHistory& history, std::uint32_t index) {
 
 std::string describe(const LogHistory& history, std::uint32_t index) {
   const LogOperation& operation = history.operations[index];
-  const std::string end = operation.completion_index == no_event ? std::string("the end") : seconds_text(operation.completed);
-  return fmt::format("op {}, {}: {}, {} to {}", index, history.names.process(operation.process), action_text(history, index),
-                     seconds_text(operation.invoked), end);
+  const std::string end = operation.completion_index == no_event
+                              ? std::string("the end")
+                              : seconds_text(operation.completed);
+  return fmt::format("op {}, {}: {}, {} to {}", index, history.names.process(operation.process),
+                     action_text(history, index), seconds_text(operation.invoked), end);
 }
 
 std::string to_text(const Sentence& sentence, const LogHistory& history) {
@@ -129,21 +137,23 @@ std::string to_text(const Sentence& sentence, const LogHistory& history) {
     const auto* operation = std::get_if<part::Operation>(&each);
     if (operation == nullptr) continue;
     const auto name = history.names.processes.find(history.operations[operation->index].process);
-    if (name != history.names.processes.end() && told.insert(name->first).second) text += " (" + name->second + ")";
+    if (name != history.names.processes.end() && told.insert(name->first).second)
+      text += " (" + name->second + ")";
   }
   return text;
 }
 
 PartitionIndex HistoryRecorder::partition(const Subject& subject) {
-  const auto [entry, added] =
-      partition_ids_.try_emplace(subject.name, PartitionIndex(static_cast<std::uint32_t>(partition_ids_.size())));
+  const auto [entry, added] = partition_ids_.try_emplace(
+      subject.name, PartitionIndex(static_cast<std::uint32_t>(partition_ids_.size())));
   if (!added) return entry->second;
   history_.partitions.push_back(subject.name);
   if (subject.partition) history_.topic_partitions.emplace(entry->second, *subject.partition);
   return entry->second;
 }
 
-OperationId HistoryRecorder::invoke(OperationKind kind, std::int32_t process, Time now, std::span<const LogRecord> records,
+OperationId HistoryRecorder::invoke(OperationKind kind, std::int32_t process, Time now,
+                                    std::span<const LogRecord> records,
                                     std::span<const RecordAttributes> attributes) {
   LogOperation operation;
   operation.kind = kind;
@@ -162,7 +172,8 @@ void HistoryRecorder::add_records(LogOperation& operation, std::span<const LogRe
   ENSURE(attributes.empty() || attributes.size() == records.size());
   ENSURE(operation.first_record + operation.record_count == history_.records.size());
   operation.record_count += static_cast<std::uint32_t>(records.size());
-  for (const LogRecord& record : records) ENSURE(record.partition.value() < history_.partitions.size());
+  for (const LogRecord& record : records)
+    ENSURE(record.partition.value() < history_.partitions.size());
   if (!attributes.empty()) {
     history_.attributes.resize(history_.records.size());
     history_.attributes.insert(history_.attributes.end(), attributes.begin(), attributes.end());
@@ -171,11 +182,13 @@ void HistoryRecorder::add_records(LogOperation& operation, std::span<const LogRe
   if (!history_.attributes.empty()) history_.attributes.resize(history_.records.size());
 }
 
-OperationId HistoryRecorder::invoke_send(std::int32_t process, Time now, std::span<const LogRecord> records,
+OperationId HistoryRecorder::invoke_send(std::int32_t process, Time now,
+                                         std::span<const LogRecord> records,
                                          std::span<const RecordAttributes> attributes) {
   const OperationId id = invoke(OperationKind::send, process, now, records, attributes);
   const LogOperation& operation = history_.operations[id.value()];
-  for (std::uint32_t i = 0; i < operation.record_count; ++i) history_.records[operation.first_record + i].offset = no_offset;
+  for (std::uint32_t i = 0; i < operation.record_count; ++i)
+    history_.records[operation.first_record + i].offset = no_offset;
   return id;
 }
 
@@ -185,7 +198,8 @@ OperationId HistoryRecorder::invoke_poll(std::int32_t process, Time now, bool fi
   return id;
 }
 
-OperationId HistoryRecorder::invoke_txn(std::int32_t process, Time now, std::span<const LogRecord> records,
+OperationId HistoryRecorder::invoke_txn(std::int32_t process, Time now,
+                                        std::span<const LogRecord> records,
                                         std::span<const RecordAttributes> attributes) {
   const OperationId id = invoke_send(process, now, records, attributes);
   LogOperation& operation = history_.operations[id.value()];
@@ -196,8 +210,8 @@ OperationId HistoryRecorder::invoke_txn(std::int32_t process, Time now, std::spa
 
 OperationId HistoryRecorder::invoke_positioning(OperationKind kind, std::int32_t process, Time now,
                                                 std::span<const LogRecord> partitions) {
-  ENSURE(kind == OperationKind::assign || kind == OperationKind::seek || kind == OperationKind::subscribe ||
-         kind == OperationKind::commit);
+  ENSURE(kind == OperationKind::assign || kind == OperationKind::seek ||
+         kind == OperationKind::subscribe || kind == OperationKind::commit);
   return invoke(kind, process, now, partitions, {});
 }
 
@@ -206,7 +220,8 @@ OperationId HistoryRecorder::invoke_listing(OperationKind kind, std::int32_t pro
   return invoke(kind, process, now, {}, {});
 }
 
-LogOperation& HistoryRecorder::finish(OperationId id, Time now, Outcome outcome, std::string_view error) {
+LogOperation& HistoryRecorder::finish(OperationId id, Time now, Outcome outcome,
+                                      std::string_view error) {
   ENSURE(id.value() < history_.operations.size());
   LogOperation& operation = history_.operations[id.value()];
   ENSURE(operation.completion_index == no_event);
@@ -214,21 +229,24 @@ LogOperation& HistoryRecorder::finish(OperationId id, Time now, Outcome outcome,
   operation.completed = now;
   operation.outcome = outcome;
   if (!error.empty()) {
-    const auto [entry, added] = error_ids_.try_emplace(std::string(error), static_cast<std::uint32_t>(history_.errors.size()));
+    const auto [entry, added] = error_ids_.try_emplace(
+        std::string(error), static_cast<std::uint32_t>(history_.errors.size()));
     if (added) history_.errors.emplace_back(error);
     operation.error = entry->second;
   }
   return operation;
 }
 
-void HistoryRecorder::fill_in_offsets(const LogOperation& operation, std::span<const std::int64_t> offsets) {
+void HistoryRecorder::fill_in_offsets(const LogOperation& operation,
+                                      std::span<const std::int64_t> offsets) {
   const RecordRange sent = history_.sent_range(operation);
   ENSURE(offsets.empty() || offsets.size() == sent.end - sent.begin);
-  for (std::size_t i = 0; i < offsets.size(); ++i) history_.records[sent.begin + i].offset = offsets[i];
+  for (std::size_t i = 0; i < offsets.size(); ++i)
+    history_.records[sent.begin + i].offset = offsets[i];
 }
 
-void HistoryRecorder::complete_send(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
-                                    std::string_view error) {
+void HistoryRecorder::complete_send(OperationId id, Time now, Outcome outcome,
+                                    std::span<const std::int64_t> offsets, std::string_view error) {
   LogOperation& operation = finish(id, now, outcome, error);
   ENSURE(operation.kind == OperationKind::send);
   operation.unpromised_ok = outcome == Outcome::ok && operation.acks != Acks::all;
@@ -236,15 +254,17 @@ void HistoryRecorder::complete_send(OperationId id, Time now, Outcome outcome, s
   fill_in_offsets(operation, offsets);
 }
 
-void HistoryRecorder::complete_poll(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> records,
-                                    std::string_view error, std::span<const RecordAttributes> attributes) {
+void HistoryRecorder::complete_poll(OperationId id, Time now, Outcome outcome,
+                                    std::span<const LogRecord> records, std::string_view error,
+                                    std::span<const RecordAttributes> attributes) {
   LogOperation& operation = finish(id, now, outcome, error);
   ENSURE(operation.kind == OperationKind::poll);
   operation.first_record = static_cast<std::uint32_t>(history_.records.size());
   add_records(operation, records, attributes);
 }
 
-void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
+void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome,
+                                   std::span<const std::int64_t> offsets,
                                    std::span<const LogRecord> polled, std::string_view error,
                                    std::span<const RecordAttributes> attributes) {
   LogOperation& operation = finish(id, now, outcome, error);
@@ -254,9 +274,11 @@ void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome, st
   // The records of one operation must be adjacent, so the sent records move to a position with room
   // for the polled records.
   const RecordRange sent = history_.sent_range(operation);
-  const std::vector<LogRecord> records(history_.records.begin() + sent.begin, history_.records.begin() + sent.end);
+  const std::vector<LogRecord> records(history_.records.begin() + sent.begin,
+                                       history_.records.begin() + sent.end);
   std::vector<RecordAttributes> known;
-  for (std::uint32_t r = sent.begin; r < sent.end && !history_.attributes.empty(); ++r) known.push_back(history_.attributes[r]);
+  for (std::uint32_t r = sent.begin; r < sent.end && !history_.attributes.empty(); ++r)
+    known.push_back(history_.attributes[r]);
   operation.first_record = static_cast<std::uint32_t>(history_.records.size());
   operation.record_count = 0;
   add_records(operation, records, known);
@@ -270,15 +292,18 @@ void HistoryRecorder::complete(OperationId id, Time now, Outcome outcome, std::s
   ENSURE(operation.kind != OperationKind::offset_fetch);
 }
 
-void HistoryRecorder::complete_listing(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> partitions,
+void HistoryRecorder::complete_listing(OperationId id, Time now, Outcome outcome,
+                                       std::span<const LogRecord> partitions,
                                        std::string_view error) {
   LogOperation& operation = finish(id, now, outcome, error);
-  ENSURE(operation.kind == OperationKind::rebalance || operation.kind == OperationKind::offset_fetch);
+  ENSURE(operation.kind == OperationKind::rebalance ||
+         operation.kind == OperationKind::offset_fetch);
   operation.first_record = static_cast<std::uint32_t>(history_.records.size());
   add_records(operation, partitions, {});
 }
 
-void HistoryRecorder::set_exact_end(OperationId id, PartitionIndex partition, std::int64_t end_offset) {
+void HistoryRecorder::set_exact_end(OperationId id, PartitionIndex partition,
+                                    std::int64_t end_offset) {
   LogOperation& operation = history_.operations[id.value()];
   ENSURE(operation.kind == OperationKind::poll || operation.kind == OperationKind::txn);
   operation.end_partition = partition;
@@ -292,9 +317,13 @@ void HistoryRecorder::set_acks(OperationId id, Acks acks) {
   operation.acks = acks;
 }
 
-void HistoryRecorder::set_rebalanced(OperationId id) { history_.operations[id.value()].rebalanced = true; }
+void HistoryRecorder::set_rebalanced(OperationId id) {
+  history_.operations[id.value()].rebalanced = true;
+}
 
-void HistoryRecorder::set_read_committed(OperationId id) { history_.operations[id.value()].read_committed = true; }
+void HistoryRecorder::set_read_committed(OperationId id) {
+  history_.operations[id.value()].read_committed = true;
+}
 
 OperationDetails& HistoryRecorder::details_of(OperationId id) {
   LogOperation& operation = history_.operations[id.value()];
@@ -307,7 +336,8 @@ OperationDetails& HistoryRecorder::details_of(OperationId id) {
 
 void HistoryRecorder::set_group(OperationId id, std::string_view group, std::int32_t generation) {
   ENSURE(!group.empty());
-  const auto [entry, added] = group_ids_.try_emplace(std::string(group), static_cast<std::uint32_t>(history_.groups.size()));
+  const auto [entry, added] = group_ids_.try_emplace(
+      std::string(group), static_cast<std::uint32_t>(history_.groups.size()));
   if (added) history_.groups.emplace_back(group);
   OperationDetails& details = details_of(id);
   details.group = entry->second;

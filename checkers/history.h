@@ -47,13 +47,23 @@ inline constexpr std::int64_t no_offset = -1;
 enum class OperationKind : std::uint8_t {
   send,  // Appends records. The completion fills in their offsets.
   poll,  // Reads records, which are listed in the order in which they were returned.
-  assign,  // The consumer polls the listed partitions from now on. It keeps its position in each partition that is listed without an offset.
+  /// The consumer polls the listed partitions from now on. It keeps its position in each partition
+  /// that is listed without an offset.
+  assign,
   seek,  // The consumer forgets its positions in the listed partitions.
-  txn,  // A whole transaction, which lists its sent records and then its polled records. `ok` means committed, and `fail` means certainly aborted.
-  subscribe,  // The process joins its group for the listed partitions, or leaves the group if the list is empty. The process forgets its positions.
-  rebalance,  // The completion lists the partitions that the process owns in the group's `generation`. The process forgets its positions.
-  commit,  // Commits the listed offsets for the group. Each is the offset of the next record to read.
-  offset_fetch,  // The completion lists the group's committed offsets, with no_offset where none is committed.
+  /// A whole transaction, which lists its sent records and then its polled records. `ok` means
+  /// committed, and `fail` means certainly aborted.
+  txn,
+  /// The process joins its group for the listed partitions, or leaves the group if the list is
+  /// empty. The process forgets its positions.
+  subscribe,
+  /// The completion lists the partitions that the process owns in the group's `generation`. The
+  /// process forgets its positions.
+  rebalance,
+  /// Commits the listed offsets for the group. Each is the offset of the next record to read.
+  commit,
+  /// The completion lists the group's committed offsets, with no_offset where none is committed.
+  offset_fetch,
 };
 
 enum class Outcome : std::uint8_t { ok, fail, indefinite };
@@ -82,8 +92,9 @@ struct RecordAttributes {
   std::int64_t key = no_key;
   std::int64_t producer = -1;  // Kafka's producer id.
   std::int32_t sequence = -1;  // The sequence number of this record, not of its batch.
-  std::int16_t epoch = -1;  // The producer epoch.
-  bool tombstone = false;  // Whether the value is null, which deletes the key in a compacted partition.
+  std::int16_t epoch = -1;     // The producer epoch.
+  /// Whether the value is null, which deletes the key in a compacted partition.
+  bool tombstone = false;
   std::int32_t bytes = 0;  // The record's size, as counted by size-based retention.
   Time timestamp = no_time;
 
@@ -115,8 +126,10 @@ struct LogOperation {
   Outcome outcome = Outcome::indefinite;
   /// Partitions were reassigned during this poll, so earlier positions are meaningless.
   bool rebalanced : 1 = false;
-  bool final_read : 1 = false;  // Whether this poll ran after all sends, to see which records remain.
-  bool read_committed : 1 = false;  // Whether the operation's polls return only committed records, up to the last stable offset.
+  /// Whether this poll ran after all sends, to see which records remain.
+  bool final_read : 1 = false;
+  /// Whether the operation's polls return only committed records, up to the last stable offset.
+  bool read_committed : 1 = false;
   /// A successful send with acks=1 or acks=0. Its `outcome` is indefinite, because the log need not
   /// keep its records. Its offsets only say where the leader at that time put them.
   bool unpromised_ok : 1 = false;
@@ -137,7 +150,7 @@ struct LogOperation {
   /// poll it is the last stable offset. An empty poll is not exact. no_offset if there is no exact
   /// end.
   std::int64_t end_offset = no_offset;
-  std::uint32_t error = 0;  // An index into LogHistory::errors, where entry 0 is empty.
+  std::uint32_t error = 0;    // An index into LogHistory::errors, where entry 0 is empty.
   std::uint32_t details = 0;  // An index into LogHistory::details, where entry 0 is empty.
 
   /// Returns the outcome as the client saw it. Metrics and reports use this, while rules about the
@@ -162,8 +175,8 @@ struct FaultInterval {
 
 struct LogHistory {
   std::vector<std::string> partitions;
-  std::vector<LogOperation> operations;  // The operations, in order of invocation.
-  std::vector<LogRecord> records;  // The records of one operation are adjacent.
+  std::vector<LogOperation> operations;      // The operations, in order of invocation.
+  std::vector<LogRecord> records;            // The records of one operation are adjacent.
   std::vector<RecordAttributes> attributes;  // This vector is empty or has one entry per record.
   std::vector<OperationDetails> details{{}};
   std::vector<std::string> groups{""};
@@ -190,14 +203,22 @@ struct LogHistory {
   RecordRange polled_range(const LogOperation& operation) const {
     const std::uint32_t end = operation.first_record + operation.record_count;
     if (operation.kind == OperationKind::poll) return {operation.first_record, end};
-    return {operation.kind == OperationKind::txn ? operation.first_record + operation.sent_count : end, end};
+    return {
+        operation.kind == OperationKind::txn ? operation.first_record + operation.sent_count : end,
+        end};
   }
   std::span<const LogRecord> records_in(RecordRange range) const {
     return std::span(records).subspan(range.begin, range.end - range.begin);
   }
-  std::span<const LogRecord> sent_by(const LogOperation& operation) const { return records_in(sent_range(operation)); }
-  std::span<const LogRecord> polled_by(const LogOperation& operation) const { return records_in(polled_range(operation)); }
-  const OperationDetails& details_of(const LogOperation& operation) const { return details[operation.details]; }
+  std::span<const LogRecord> sent_by(const LogOperation& operation) const {
+    return records_in(sent_range(operation));
+  }
+  std::span<const LogRecord> polled_by(const LogOperation& operation) const {
+    return records_in(polled_range(operation));
+  }
+  const OperationDetails& details_of(const LogOperation& operation) const {
+    return details[operation.details];
+  }
   RecordAttributes attributes_of(std::uint32_t record) const {
     return record < attributes.size() ? attributes[record] : RecordAttributes{};
   }
@@ -205,7 +226,8 @@ struct LogHistory {
   /// Returns the partition as the subject of a finding.
   Subject subject(PartitionIndex id) const;
   Subject subject(std::uint32_t partition) const { return subject(PartitionIndex(partition)); }
-  /// The id of the partition called `name`, if the history has one. Linear in the number of partitions.
+  /// The id of the partition called `name`, if the history has one. Linear in the number of
+  /// partitions.
   std::optional<PartitionIndex> find_partition(std::string_view name) const;
 };
 
@@ -242,7 +264,8 @@ struct OperationIdTag;
 /// An operation of a recorder: the index it has in LogHistory::operations.
 using OperationId = Strong<OperationIdTag, std::uint32_t>;
 
-/// Builds a history while a workload runs. One thread; a process may have several operations under way.
+/// Builds a history while a workload runs. One thread; a process may have several operations under
+/// way.
 class HistoryRecorder {
  public:
   /// Returns the id of a partition. The same name always gets the same id. Call this function once
@@ -259,37 +282,42 @@ class HistoryRecorder {
                          std::span<const RecordAttributes> attributes = {});
   /// Records the start of an assign, a seek, a subscribe or a commit. Each entry of `partitions`
   /// has the offset to continue from, or no_offset.
-  OperationId invoke_positioning(OperationKind kind, std::int32_t process, Time now, std::span<const LogRecord> partitions);
+  OperationId invoke_positioning(OperationKind kind, std::int32_t process, Time now,
+                                 std::span<const LogRecord> partitions);
   /// Records the start of a rebalance or an offset_fetch. The completion will list the partitions.
   OperationId invoke_listing(OperationKind kind, std::int32_t process, Time now);
 
   /// Records the end of a send. `offsets` has one offset or no_offset for each record, in the order
   /// given to invoke_send(). It may be empty if no offset is known.
-  void complete_send(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
-                     std::string_view error = {});
+  void complete_send(OperationId id, Time now, Outcome outcome,
+                     std::span<const std::int64_t> offsets, std::string_view error = {});
   /// A poll ends, with the records it returned in their order, even when the outcome is not ok.
-  void complete_poll(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> records, std::string_view error = {},
+  void complete_poll(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> records,
+                     std::string_view error = {},
                      std::span<const RecordAttributes> attributes = {});
   /// Records the end of a transaction. See complete_send() for `offsets`, and complete_poll() for
   /// `polled`.
-  void complete_txn(OperationId id, Time now, Outcome outcome, std::span<const std::int64_t> offsets,
-                    std::span<const LogRecord> polled, std::string_view error = {},
-                    std::span<const RecordAttributes> attributes = {});
+  void complete_txn(OperationId id, Time now, Outcome outcome,
+                    std::span<const std::int64_t> offsets, std::span<const LogRecord> polled,
+                    std::string_view error = {}, std::span<const RecordAttributes> attributes = {});
   /// Records the end of an assign, a seek, a subscribe or a commit.
   void complete(OperationId id, Time now, Outcome outcome, std::string_view error = {});
   /// Records the end of a rebalance or an offset_fetch.
-  void complete_listing(OperationId id, Time now, Outcome outcome, std::span<const LogRecord> partitions,
-                        std::string_view error = {});
+  void complete_listing(OperationId id, Time now, Outcome outcome,
+                        std::span<const LogRecord> partitions, std::string_view error = {});
 
   /// Sets the exact end offset of a poll (see LogOperation::end_offset), either before or after the
   /// poll completes.
   void set_exact_end(OperationId id, PartitionIndex partition, std::int64_t end_offset);
-  void add_found_empty(OperationId id, PartitionIndex partition) { details_of(id).found_empty.push_back(partition); }
+  void add_found_empty(OperationId id, PartitionIndex partition) {
+    details_of(id).found_empty.push_back(partition);
+  }
   /// Requires: a send that is not completed yet.
   void set_acks(OperationId id, Acks acks);
   void set_rebalanced(OperationId id);
   void set_read_committed(OperationId id);
-  /// The operation belongs to `group`, whose generation its process believes to be `generation` (-1: it has none yet).
+  /// The operation belongs to `group`, whose generation its process believes to be `generation`
+  /// (-1: it has none yet).
   void set_group(OperationId id, std::string_view group, std::int32_t generation = -1);
   /// Records that the client of a txn now asks to commit or abort it.
   void set_decided(OperationId id);
@@ -304,10 +332,12 @@ class HistoryRecorder {
   LogHistory take() &&;
 
  private:
-  OperationId invoke(OperationKind kind, std::int32_t process, Time now, std::span<const LogRecord> records,
+  OperationId invoke(OperationKind kind, std::int32_t process, Time now,
+                     std::span<const LogRecord> records,
                      std::span<const RecordAttributes> attributes);
   LogOperation& finish(OperationId id, Time now, Outcome outcome, std::string_view error);
-  void add_records(LogOperation& operation, std::span<const LogRecord> records, std::span<const RecordAttributes> attributes);
+  void add_records(LogOperation& operation, std::span<const LogRecord> records,
+                   std::span<const RecordAttributes> attributes);
   void fill_in_offsets(const LogOperation& operation, std::span<const std::int64_t> offsets);
   OperationDetails& details_of(OperationId id);
 

@@ -1,5 +1,5 @@
-// HistoryOverview: the facts that one pass over all operations collects, before any record is looked
-// up.
+// HistoryOverview: the facts that one pass over all operations collects, before any record is
+// looked up.
 //
 // The operations of a large history do not fit in any cache, and the kind of the next operation
 // cannot be predicted. Each pass over them is therefore a large part of the cost of checking. So a
@@ -31,13 +31,17 @@ struct Extent {
     count += other.count;
   }
   /// Returns the index of `number` in a table of all numbers from `low` on.
-  std::uint64_t at(std::int64_t number) const { return static_cast<std::uint64_t>(number) - static_cast<std::uint64_t>(low); }
+  std::uint64_t at(std::int64_t number) const {
+    return static_cast<std::uint64_t>(number) - static_cast<std::uint64_t>(low);
+  }
   /// Returns the size of such a table, at most 2^64-1.
   std::uint64_t width() const { return count == 0 ? 0 : std::max(at(high), at(high) + 1); }
   bool dense() const { return count > 0 && is_dense(width(), count); }
 
   /// A table is dense enough if it has at most dense_factor slots per entry, plus dense_slack.
-  static bool is_dense(std::uint64_t width, std::uint64_t count) { return width <= dense_factor * count + dense_slack; }
+  static bool is_dense(std::uint64_t width, std::uint64_t count) {
+    return width <= dense_factor * count + dense_slack;
+  }
 
  private:
   static constexpr std::uint64_t dense_factor = 4;
@@ -53,9 +57,11 @@ struct HistoryOverview {
   };
   struct Partition {
     Extent sent_values;
-    Extent offsets;  // The offset range of the sent records, and of the first and last record of each poll.
+    // The offset range of the sent records, and of the first and last record of each poll.
+    Extent offsets;
     bool acknowledged = false;  // Whether a successful operation sent a record to the partition.
-    std::uint32_t final_read = no_row;  // The last successful final read that states its end offset.
+    // The last successful final read that states its end offset.
+    std::uint32_t final_read = no_row;
   };
 
   static constexpr auto kinds = static_cast<std::size_t>(OperationKind::offset_fetch) + 1;
@@ -63,7 +69,8 @@ struct HistoryOverview {
   std::array<std::array<Tally, outcomes>, kinds> tallies{};
   std::vector<Partition> partitions;
   Extent processes;
-  std::vector<std::uint32_t> exact_reads;  // The successful operations that state an end offset, in order.
+  /// The successful operations that state an end offset, in order.
+  std::vector<std::uint32_t> exact_reads;
 
   const Tally& tally(OperationKind kind, Outcome outcome) const {
     return tallies[static_cast<std::size_t>(kind)][static_cast<std::size_t>(outcome)];
@@ -87,7 +94,8 @@ void for_each_operation(const LogHistory& history, Visit visit) {
   const auto count = static_cast<std::uint32_t>(history.operations.size());
   for (std::uint32_t i = 0; i < count; ++i) {
     const std::size_t record = history.operations[i].first_record + records_ahead;
-    __builtin_prefetch(history.operations.data() + std::min<std::size_t>(i + operations_ahead, count));
+    __builtin_prefetch(history.operations.data() +
+                       std::min<std::size_t>(i + operations_ahead, count));
     __builtin_prefetch(history.records.data() + std::min(record, history.records.size()));
     visit(i, history.operations[i]);
   }

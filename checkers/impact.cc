@@ -11,8 +11,8 @@ namespace faultline::checkers {
 namespace {
 
 std::string loss_text(const Loss& loss, std::string_view records) {
-  return fmt::format("{}{} of {} {} {} gone", loss.unknown > 0 ? "at least " : "", loss.gone, loss.records, records,
-                     loss.gone == 1 ? "is" : "are");
+  return fmt::format("{}{} of {} {} {} gone", loss.unknown > 0 ? "at least " : "", loss.gone,
+                     loss.records, records, loss.gone == 1 ? "is" : "are");
 }
 
 }  // namespace
@@ -36,11 +36,14 @@ std::string impact_text(const Impact& impact) {
   Loss acknowledged = impact.acks_all;
   acknowledged += impact.acks_1;
   std::string text = acknowledged.gone > 0 ? loss_text(acknowledged, "acknowledged records") : "";
-  if (impact.acks_1.gone > 0) text += impact.acks_all.gone == 0 ? " (acks=1)" : fmt::format(" ({} with acks=1)", impact.acks_1.gone);
-  if (impact.acks_0.gone > 0) text += (text.empty() ? "" : ", and ") + loss_text(impact.acks_0, "records sent with acks=0");
+  if (impact.acks_1.gone > 0)
+    text += impact.acks_all.gone == 0 ? " (acks=1)"
+                                      : fmt::format(" ({} with acks=1)", impact.acks_1.gone);
+  if (impact.acks_0.gone > 0)
+    text += (text.empty() ? "" : ", and ") + loss_text(impact.acks_0, "records sent with acks=0");
   if (const Loss& skipped = impact.by_groups; skipped.gone > 0) {
-    text +=
-        fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ", skipped.gone, skipped.records);
+    text += fmt::format("{}a group never processed {} of {} records", text.empty() ? "" : ", and ",
+                        skipped.gone, skipped.records);
   }
   return text;
 }
@@ -50,9 +53,11 @@ std::string verdict_text(std::string_view verdict, const Impact& impact) {
 }
 
 bool is_loss(std::string_view rule) {
-  constexpr std::array losses{anomaly::lost_write,   anomaly::unseen,      anomaly::lost_beyond_bound, anomaly::deleted_early,
-                              anomaly::key_lost,     anomaly::lost_acks_1, anomaly::lost_acks_0,       anomaly::lost_by_group,
-                              anomaly::lost_message, anomaly::lost_element};
+  constexpr std::array losses{anomaly::lost_write,        anomaly::unseen,
+                              anomaly::lost_beyond_bound, anomaly::deleted_early,
+                              anomaly::key_lost,          anomaly::lost_acks_1,
+                              anomaly::lost_acks_0,       anomaly::lost_by_group,
+                              anomaly::lost_message,      anomaly::lost_element};
   return std::ranges::find(losses, rule) != losses.end();
 }
 

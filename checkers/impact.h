@@ -15,7 +15,9 @@ namespace faultline::checkers {
 struct Loss {
   std::uint64_t records = 0;
   std::uint64_t gone = 0;
-  std::uint64_t unknown = 0;  // The number of records that no poll returned, although the history does not prove that they were lost.
+  /// The number of records that no poll returned, although the history does not prove that they
+  /// were lost.
+  std::uint64_t unknown = 0;
 
   Loss& operator+=(const Loss& other);
   bool operator==(const Loss&) const = default;
@@ -23,9 +25,11 @@ struct Loss {
 
 struct Impact {
   Loss acks_all{};  // The records that were acknowledged with a durability guarantee.
-  Loss acks_1{};  // The records that only the leader acknowledged.
-  Loss acks_0{};  // The records that were sent without a request for an acknowledgement.
-  Loss by_groups{};  // The records below a group's committed offset. They count as lost if the group never processed them.
+  Loss acks_1{};    // The records that only the leader acknowledged.
+  Loss acks_0{};    // The records that were sent without a request for an acknowledgement.
+  /// The records below a group's committed offset. They count as lost if the group never processed
+  /// them.
+  Loss by_groups{};
 
   std::uint64_t gone() const { return acks_all.gone + acks_1.gone + acks_0.gone + by_groups.gone; }
   bool any() const { return gone() > 0; }

@@ -23,7 +23,8 @@ std::map<OutputName, std::size_t> last_of_each_key(std::span<const OutputRecord>
   return last;
 }
 
-OutputDifference compare_last_values(std::span<const OutputRecord> required, std::span<const OutputRecord> written) {
+OutputDifference compare_last_values(std::span<const OutputRecord> required,
+                                     std::span<const OutputRecord> written) {
   OutputDifference difference;
   const std::map<OutputName, std::size_t> last_written = last_of_each_key(written);
   for (const auto& [key, position] : last_of_each_key(required)) {
@@ -40,7 +41,8 @@ OutputDifference compare_last_values(std::span<const OutputRecord> required, std
 }
 
 // A record that is expected several times has no single position, so its order is not checked.
-std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required, std::span<const OutputRecord> written) {
+std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required,
+                                      std::span<const OutputRecord> written) {
   const std::map<OutputName, std::size_t> copies = copies_in(required);
   std::map<OutputName, std::size_t> unseen;  // The values are indices into `required`.
   for (std::size_t i = 0; i < required.size(); ++i) {
@@ -61,12 +63,15 @@ std::vector<std::size_t> out_of_order(std::span<const OutputRecord> required, st
 }  // namespace
 
 bool OutputDifference::breaks(Guarantee guarantee) const {
-  const bool has_too_much = guarantee == Guarantee::exactly_once && !(duplicated.empty() && unexpected.empty());
+  const bool has_too_much =
+      guarantee == Guarantee::exactly_once && !(duplicated.empty() && unexpected.empty());
   return has_too_much || !lost.empty() || !wrong_last.empty() || !reordered.empty();
 }
 
-OutputDifference compare_output(const OutputPromise& promise, std::span<const OutputRecord> written) {
-  if (promise.guarantee == Guarantee::last_value) return compare_last_values(promise.required, written);
+OutputDifference compare_output(const OutputPromise& promise,
+                                std::span<const OutputRecord> written) {
+  if (promise.guarantee == Guarantee::last_value)
+    return compare_last_values(promise.required, written);
 
   OutputDifference difference;
   std::map<OutputName, std::size_t> there = copies_in(written);

@@ -1,9 +1,10 @@
 // The catalogue of rules that a run or a history must satisfy. Each rule is named after the anomaly
 // that breaks it.
 //
-// The names are those of the literature and of other checkers (Adya, Elle, Jepsen's workload kafka), so that a finding can be
-// looked up. Causes come before their consequences: a vote for two candidates before two leaders in a term, a log that lost its
-// end before the record that a client misses. Reports list findings in this order.
+// The names are those of the literature and of other checkers (Adya, Elle, Jepsen's workload
+// kafka), so that a finding can be looked up. Causes come before their consequences: a vote for two
+// candidates before two leaders in a term, a log that lost its end before the record that a client
+// misses. Reports list findings in this order.
 #pragma once
 
 #include <cstddef>
@@ -201,10 +202,10 @@ inline constexpr std::string_view vacuous = "vacuous";
 
 /// The kind of problem that a broken rule shows.
 enum class Severity : std::uint8_t {
-  safety,  // Something wrong has happened.
+  safety,    // Something wrong has happened.
   liveness,  // Something required did not happen in time.
   internal,  // The run cannot be trusted.
-  vacuous,  // The run did too little for the verdict to mean anything.
+  vacuous,   // The run did too little for the verdict to mean anything.
 };
 std::string_view to_string(Severity severity);
 
@@ -216,7 +217,8 @@ struct Rule {
   Severity severity = Severity::safety;
   std::string_view checker;  // The part of the harness that checks the rule.
   std::string_view promise;  // One sentence that states what the rule guarantees.
-  std::string_view source;  // The source of the guarantee, such as a KIP, a section of a paper or a documentation page.
+  /// The source of the guarantee, such as a KIP, a section of a paper or a documentation page.
+  std::string_view source;
 };
 
 /// Adds the rules of a system under test, causes before their consequences. They come before the

@@ -59,16 +59,19 @@ using Senders = std::map<std::int64_t, std::string>;
 // Returns the sender whose block of values contains `value`, or nullptr if there is none.
 const Senders::value_type* block_of(const Senders& senders, std::int64_t value) {
   const auto next = senders.upper_bound(value);
-  if (next == senders.begin() || value - std::prev(next)->first >= values_per_sender) return nullptr;
+  if (next == senders.begin() || value - std::prev(next)->first >= values_per_sender)
+    return nullptr;
   return &*std::prev(next);
 }
 
 }  // namespace
 
 std::string Names::value(std::int64_t value) const {
-  const std::uint64_t text = static_cast<std::uint64_t>(value) - static_cast<std::uint64_t>(first_text_value);
+  const std::uint64_t text =
+      static_cast<std::uint64_t>(value) - static_cast<std::uint64_t>(first_text_value);
   if (text < texts.size()) return texts[text];
-  if (const auto* known = block_of(senders, value)) return fmt::format("{}#{}", known->second, value - known->first);
+  if (const auto* known = block_of(senders, value))
+    return fmt::format("{}#{}", known->second, value - known->first);
   return std::to_string(value);
 }
 
@@ -91,14 +94,16 @@ std::string Names::key(std::uint32_t key) const {
   if (key >= keys.size()) return fmt::format("key {}", key);
   if (keys[key].empty()) return "the object";
   // A number alone would look like a value.
-  return keys[key].find_first_not_of("-0123456789") == std::string::npos ? "key " + keys[key] : keys[key];
+  return keys[key].find_first_not_of("-0123456789") == std::string::npos ? "key " + keys[key]
+                                                                         : keys[key];
 }
 
 std::string seconds_text(Time time) {
   const std::int64_t us = time.time_since_epoch().count() / 1000;
   const std::int64_t whole = us / 1000000;
   const std::int64_t rest = us % 1000000;
-  return fmt::format("{}{}.{:06} s", us < 0 ? "-" : "", whole < 0 ? -whole : whole, rest < 0 ? -rest : rest);
+  return fmt::format("{}{}.{:06} s", us < 0 ? "-" : "", whole < 0 ? -whole : whole,
+                     rest < 0 ? -rest : rest);
 }
 
 namespace {
@@ -109,7 +114,9 @@ struct PartText {
   std::string operator()(const std::string& text) const { return text; }
   std::string operator()(part::Value value) const { return names.value(value.value); }
   std::string operator()(part::Offset offset) const { return std::to_string(offset.offset); }
-  std::string operator()(part::Operation operation) const { return fmt::format("op {}", operation.index); }
+  std::string operator()(part::Operation operation) const {
+    return fmt::format("op {}", operation.index);
+  }
   std::string operator()(part::Process process) const { return names.process(process.process); }
   std::string operator()(part::Node node) const { return names.node(node.node); }
   std::string operator()(part::Key key) const { return names.key(key.key); }
@@ -119,7 +126,9 @@ struct PartText {
 
 }  // namespace
 
-std::string to_text(const Part& part, const Names& names) { return std::visit(PartText{names}, part); }
+std::string to_text(const Part& part, const Names& names) {
+  return std::visit(PartText{names}, part);
+}
 
 std::string to_text(const Sentence& sentence, const Names& names) {
   std::string text;

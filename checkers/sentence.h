@@ -67,8 +67,8 @@ struct Number {
 
 }  // namespace part
 
-using Part = std::variant<std::string, part::Value, part::Offset, part::Operation, part::Process, part::Node, part::Key,
-                          part::Instant, part::Number>;
+using Part = std::variant<std::string, part::Value, part::Offset, part::Operation, part::Process,
+                          part::Node, part::Key, part::Instant, part::Number>;
 
 template <class T, class Variant>
 inline constexpr bool is_one_of = false;
@@ -117,9 +117,12 @@ class Sentence {
 template <std::size_t Count>
 class SentencePattern {
  public:
-  consteval SentencePattern(const char* text) : text_(text) {  // NOLINT(google-explicit-constructor): written as a plain text
+  consteval SentencePattern(const char* text)
+      : text_(text) {  // NOLINT(google-explicit-constructor): written as a plain text
     std::size_t placeholders = 0;
-    for (std::size_t at = text_.find("{}"); at != std::string_view::npos; at = text_.find("{}", at + 2)) ++placeholders;
+    for (std::size_t at = text_.find("{}"); at != std::string_view::npos;
+         at = text_.find("{}", at + 2))
+      ++placeholders;
     if (placeholders != Count) throw "a sentence has one {} for each argument";
   }
   std::string_view text() const { return text_; }
@@ -131,18 +134,22 @@ class SentencePattern {
 /// Returns `pattern` with its placeholders replaced by the arguments.
 Sentence assemble(std::string_view pattern, std::span<const Sentence> arguments);
 
-/// say("{} read value {}", part::Operation{3}, part::Value{17}): arguments are parts, texts, numbers and sentences.
+/// say("{} read value {}", part::Operation{3}, part::Value{17}): arguments are parts, texts,
+/// numbers and sentences.
 template <class... Arguments>
 Sentence say(SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
-  return assemble(pattern.text(), std::array<Sentence, sizeof...(Arguments)>{Sentence(arguments)...});
+  return assemble(pattern.text(),
+                  std::array<Sentence, sizeof...(Arguments)>{Sentence(arguments)...});
 }
 
 /// The names that a run or a file gives to the things that checkers know by number. A thing without
 /// a name is shown as its number.
 struct Names {
-  std::map<std::int32_t, std::string> processes{};  // The name of each process, such as "reader-1". Each start of a client is a separate process.
-  std::map<std::int32_t, std::string> nodes{};      // "broker-2"
-  std::vector<std::string> keys{};  // The key names, indexed by key number. An empty name means the history's only object.
+  /// The name of each process, such as "reader-1". Each start of a client is a separate process.
+  std::map<std::int32_t, std::string> processes{};
+  std::map<std::int32_t, std::string> nodes{};  // "broker-2"
+  /// The key names, indexed by key number. An empty name means the history's only object.
+  std::vector<std::string> keys{};
   /// The names of senders, keyed by the value of each sender's record 0. The values of its other
   /// records count up from there. Record 17 of bulky-0 is "bulky-0#17".
   std::map<std::int64_t, std::string> senders{};

@@ -7,7 +7,8 @@ namespace faultline::checkers {
 Latency latency_of(std::vector<Duration> samples) {
   if (samples.empty()) return {};
   std::ranges::sort(samples);
-  return {samples.size(), samples[nearest_rank(samples.size(), 50)], samples[nearest_rank(samples.size(), 99)], samples.back()};
+  return {samples.size(), samples[nearest_rank(samples.size(), 50)],
+          samples[nearest_rank(samples.size(), 99)], samples.back()};
 }
 
 void OutageTimer::request(Time at) {
@@ -26,6 +27,8 @@ void OutageTimer::forget_failures() {
   if (under_way_ == 0) since_.reset();
 }
 
-Duration OutageTimer::longest(Time end) const { return since_ ? std::max(longest_, end - *since_) : longest_; }
+Duration OutageTimer::longest(Time end) const {
+  return since_ ? std::max(longest_, end - *since_) : longest_;
+}
 
 }  // namespace faultline::checkers

@@ -17,7 +17,9 @@ namespace faultline::checkers {
 /// Returns the index, from 0, of a percentile among `count` sorted samples: the first sample that
 /// `percent` percent of the samples do not exceed.
 /// Requires: count > 0, percent > 0.
-constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) { return (count * percent + 99) / 100 - 1; }
+constexpr std::size_t nearest_rank(std::size_t count, std::size_t percent) {
+  return (count * percent + 99) / 100 - 1;
+}
 
 struct Latency {
   std::uint64_t samples = 0;  // If this is 0, nothing was measured and all times are zero.
@@ -31,28 +33,33 @@ struct Latency {
 Latency latency_of(std::vector<Duration> samples);
 
 struct Service {
-  bool is_log = false;  // If this is false, the record counts are meaningless.
+  bool is_log = false;       // If this is false, the record counts are meaningless.
   bool has_writers = false;  // If this is false, `write_outage` is meaningless.
   bool has_readers = false;  // If this is false, `read_outage` is meaningless.
-  /// The longest time in which a partition acknowledged no write although a producer was waiting for one.
+  /// The longest time in which a partition acknowledged no write although a producer was waiting
+  /// for one.
   Duration write_outage{};
-  /// The longest time in which a consumer or a group got no record of a partition although records were waiting to be read, or
-  /// to be written.
+  /// The longest time in which a consumer or a group got no record of a partition although records
+  /// were waiting to be read, or to be written.
   Duration read_outage{};
-  Latency produce_latency{};  // The latency of acknowledged sends, including their retries.
+  Latency produce_latency{};     // The latency of acknowledged sends, including their retries.
   Latency end_to_end_latency{};  // The time from the send of a record to its first read.
-  Latency operation_latency{};  // The latency of successful operations in a system that is not a log.
+  /// The latency of successful operations in a system that is not a log.
+  Latency operation_latency{};
   std::uint64_t duplicated = 0;  // The number of extra copies of records in the logs.
   /// records whose first copy comes after a later record of the same producer process
   std::uint64_t reordered = 0;
-  std::uint64_t delivered = 0;  // The number of records that groups received. A record counts once for each group.
-  std::uint64_t redelivered = 0;  // The number of delivered records that the same group received more than once.
+  /// The number of records that groups received. A record counts once for each group.
+  std::uint64_t delivered = 0;
+  /// The number of delivered records that the same group received more than once.
+  std::uint64_t redelivered = 0;
 
   bool operator==(const Service&) const = default;
 };
 
-/// Times the waits of clients for one resource. A wait begins with a request, lasts while requests fail, and ends with a success.
-/// If other requests are under way then, the next wait begins at once. Requires: the calls come in the order of their times.
+/// Times the waits of clients for one resource. A wait begins with a request, lasts while requests
+/// fail, and ends with a success. If other requests are under way then, the next wait begins at
+/// once. Requires: the calls come in the order of their times.
 class OutageTimer {
  public:
   void request(Time at);

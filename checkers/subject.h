@@ -1,6 +1,7 @@
 // Subject: what a finding or an event is about: a partition, a consumer group, a key, a znode.
 //
-// The set of kinds is open. A system under test names its own, and nothing has to be registered: Subject{"znode", "/lock"}.
+// The set of kinds is open. A system under test names its own, and nothing has to be registered:
+// Subject{"znode", "/lock"}.
 #pragma once
 
 #include <compare>
@@ -14,19 +15,26 @@
 namespace faultline::checkers {
 
 struct Subject {
-  std::string name{};  // The name as people write it. An empty name means every subject of this kind, or no subject if `kind` is also empty.
-  std::optional<TopicPartition> partition{};  // This field is set if the subject is known to be a partition.
-  std::string kind{};  // The kind, such as "partition", "group" or "key". It is empty if a history gave only the name.
+  /// The name as people write it. An empty name means every subject of this kind, or no subject if
+  /// `kind` is also empty.
+  std::string name{};
+  /// This field is set if the subject is known to be a partition.
+  std::optional<TopicPartition> partition{};
+  /// The kind, such as "partition", "group" or "key". It is empty if a history gave only the name.
+  std::string kind{};
 
   Subject() = default;
   Subject(std::string text) : name(std::move(text)) {}
   Subject(std::string_view text) : name(text) {}
   Subject(const char* text) : name(text) {}
-  Subject(std::string of_kind, std::string text) : name(std::move(text)), kind(std::move(of_kind)) {}
-  Subject(TopicPartition of_topic) : name(to_string(of_topic)), partition(std::move(of_topic)), kind("partition") {}
+  Subject(std::string of_kind, std::string text)
+      : name(std::move(text)), kind(std::move(of_kind)) {}
+  Subject(TopicPartition of_topic)
+      : name(to_string(of_topic)), partition(std::move(of_topic)), kind("partition") {}
   /// When a topic is deleted and created again, its new partitions get different subject names from
   /// the old ones.
-  Subject(std::string text, TopicPartition of_topic) : name(std::move(text)), partition(std::move(of_topic)), kind("partition") {}
+  Subject(std::string text, TopicPartition of_topic)
+      : name(std::move(text)), partition(std::move(of_topic)), kind("partition") {}
 
   bool empty() const { return name.empty(); }
   /// Returns the name that the system uses. It stays the same for the partitions of a topic that
@@ -35,7 +43,8 @@ struct Subject {
   /// Returns whether both subjects may refer to the same thing.
   bool overlaps(const Subject& other) const {
     if (empty() || other.empty()) return !kind.empty() && kind == other.kind;
-    return (kind.empty() || other.kind.empty() || kind == other.kind) && plain_name() == other.plain_name();
+    return (kind.empty() || other.kind.empty() || kind == other.kind) &&
+           plain_name() == other.plain_name();
   }
   auto operator<=>(const Subject&) const = default;
 };

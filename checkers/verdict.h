@@ -1,9 +1,10 @@
 // The result of a checker: a verdict, the findings that support it, and how much the run has
 // tested.
 //
-// A finding is data: the rule that is broken (checkers/rules.h), what it is about, the operations that show it, and a sentence
-// whose parts are typed. Text, JSON and pictures are made from it by reports/; no decision depends on the words of the sentence.
-// A verdict is a value without pointers into the checked history.
+// A finding is data: the rule that is broken (checkers/rules.h), what it is about, the operations
+// that show it, and a sentence whose parts are typed. Text, JSON and pictures are made from it by
+// reports/; no decision depends on the words of the sentence. A verdict is a value without pointers
+// into the checked history.
 #pragma once
 
 #include <cstdint>
@@ -34,18 +35,23 @@ struct Sighting {
 /// One instance of an anomaly.
 struct Finding {
   std::string anomaly{};  // The name of the broken rule.
-  bool failure = true;  // If this is false, the finding is worth reporting but the active rules allow it.
+  /// If this is false, the finding is worth reporting but the active rules allow it.
+  bool failure = true;
   Subject subject{};  // The partition, key or object that the finding is about.
-  std::vector<std::uint32_t> witness{};  // The operations that are enough to show the anomaly, as indices into LogHistory::operations.
-  Sentence sentence{};  // The description of the problem. The finding's offsets, values, clients and nodes are stored as parts of this sentence.
+  /// The operations that are enough to show the anomaly, as indices into LogHistory::operations.
+  std::vector<std::uint32_t> witness{};
+  /// The description of the problem. The finding's offsets, values, clients and nodes are stored as
+  /// parts of this sentence.
+  Sentence sentence{};
   std::optional<Sighting> seen{};  // This field is set for a finding that no operation shows.
-  std::optional<std::int64_t> record{};  // The offset of the offending record, if the sentence begins with other records.
+  /// The offset of the offending record, if the sentence begins with other records.
+  std::optional<std::int64_t> record{};
   /// A stable id of the way in which the rule is broken, if there are several: "leaderless". Two
   /// findings are the same failure if anomaly and variant are equal. Two ways to observe the same
   /// impact are one variant.
   std::string variant{};
   std::vector<Subject> also_about{};  // Additional subjects, such as the consumer group.
-  std::vector<CycleNode> cycle{};  // This field is set if the anomaly is a dependency cycle.
+  std::vector<CycleNode> cycle{};     // This field is set if the anomaly is a dependency cycle.
 };
 
 /// The number of times that an anomaly occurred. The findings list only the first few instances of
@@ -64,14 +70,18 @@ struct Vacuity {
   std::uint64_t ok = 0;
   std::uint64_t failed = 0;
   std::uint64_t indefinite = 0;
-  std::uint64_t acknowledged = 0;  // The number of records in acknowledged sends, including sends with acks=1.
-  std::uint64_t acknowledged_read = 0;  // The number of acknowledged records that an ok poll returned.
-  std::uint64_t sent_acks_0 = 0;  // The number of records that were sent with acks=0.
+  /// The number of records in acknowledged sends, including sends with acks=1.
+  std::uint64_t acknowledged = 0;
+  /// The number of acknowledged records that an ok poll returned.
+  std::uint64_t acknowledged_read = 0;
+  std::uint64_t sent_acks_0 = 0;       // The number of records that were sent with acks=0.
   std::uint64_t sent_acks_0_read = 0;  // The number of acks=0 records that an ok poll returned.
-  std::uint64_t records_read = 0;  // The number of records that ok polls returned, including repeats.
+  /// The number of records that ok polls returned, including repeats.
+  std::uint64_t records_read = 0;
   std::uint64_t ok_polls = 0;
   std::uint64_t faults = 0;
-  std::uint64_t faults_overlapping = 0;  // The number of faults during which at least one operation was in progress.
+  /// The number of faults during which at least one operation was in progress.
+  std::uint64_t faults_overlapping = 0;
   std::uint64_t partitions = 0;
   std::vector<std::string> never_polled;  // The partitions from which no ok poll returned a record.
   /// partitions in which no final read reached a stated end
@@ -83,8 +93,11 @@ struct Verdict {
 
   Outcome outcome = Outcome::valid;
   std::string reason;  // The reason why the check could not decide, if the outcome is `unknown`.
-  std::vector<Finding> findings;  // At most a few findings for each anomaly. Failures come first, and causes come before their consequences.
-  std::vector<AnomalyCount> counts;  // The count of every anomaly that occurred, in the same order as `findings`.
+  /// At most a few findings for each anomaly. Failures come first, and causes come before their
+  /// consequences.
+  std::vector<Finding> findings;
+  /// The count of every anomaly that occurred, in the same order as `findings`.
+  std::vector<AnomalyCount> counts;
   Vacuity vacuity;
   Impact impact;  // The impact, which is set for the history of a log, a queue or a set.
 
@@ -98,7 +111,7 @@ std::string_view to_string(Verdict::Outcome outcome);
 struct Requirements {
   std::uint64_t min_acknowledged = 0;
   std::uint64_t min_records_read = 0;
-  Ratio min_read_share{0, 1};  // The minimum share of acknowledged records that must be read.
+  Ratio min_read_share{0, 1};        // The minimum share of acknowledged records that must be read.
   Ratio max_indefinite_share{1, 1};  // The maximum share of operations that may be indefinite.
   std::uint64_t min_faults_overlapping = 0;
   bool every_partition_polled = false;

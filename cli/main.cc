@@ -16,7 +16,8 @@ void sort_commands(CLI::App& app) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);
   };
   list("Test your application or your Kafka", {"app", "assess", "verify", "doctor"});
-  list("Simulate scenarios, and explain failures", {"run", "shrink", "why", "report", "known-bugs", "hunt"});
+  list("Simulate scenarios, and explain failures",
+       {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
   list("Run servers", {"cluster", "broker", "zookeeper", "format", "key"});
   list("Repair a stopped server", {"salvage", "recover"});
@@ -27,13 +28,17 @@ void sort_commands(CLI::App& app) {
 }
 
 void add_all_commands(CLI::App& app, CommandLine& line) {
-  app.description("Faultline: a deterministic simulator, with a Kafka-compatible broker and a ZooKeeper-compatible service");
+  app.description(
+      "Faultline: a deterministic simulator, with a Kafka-compatible broker and a "
+      "ZooKeeper-compatible service");
   app.set_version_flag("--version", "faultline " FAULTLINE_VERSION);
   add_app_command(app, line);
   add_assess_command(app, line);
   add_verify_command(app, line);
   add_doctor_command(app, line);
-  add_testing_commands(app, line, {&harness::application_system(), &harness::zookeeper_system(), &harness::programs_system()});
+  add_testing_commands(
+      app, line,
+      {&harness::application_system(), &harness::zookeeper_system(), &harness::programs_system()});
   add_history_commands(app, line);
   add_cluster_commands(app, line);
   add_node_commands(app, line);
@@ -42,10 +47,14 @@ void add_all_commands(CLI::App& app, CommandLine& line) {
   add_zookeeper_commands(app, line);
   add_reference_commands(app, line);
   sort_commands(app);
-  add_removed_command(app, line, "bench", "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
+  add_removed_command(
+      app, line, "bench",
+      "the benchmarks are a program of their own; in the sources, run ./dev bench NAME");
 }
 
 }  // namespace
 }  // namespace faultline::cli
 
-int main(int argc, char** argv) { return faultline::cli::run_program(argc, argv, faultline::cli::add_all_commands); }
+int main(int argc, char** argv) {
+  return faultline::cli::run_program(argc, argv, faultline::cli::add_all_commands);
+}

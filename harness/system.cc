@@ -23,19 +23,27 @@ std::vector<std::uint64_t> Deployment::abstract_states() const {
   return {state};
 }
 
-const Bug* Catalog::find_bug(std::string_view name) const { return faultline::find_bug(bugs, name); }
-const Probe* Catalog::find_probe(std::string_view name) const { return faultline::find_probe(probes, name); }
+const Bug* Catalog::find_bug(std::string_view name) const {
+  return faultline::find_bug(bugs, name);
+}
+const Probe* Catalog::find_probe(std::string_view name) const {
+  return faultline::find_probe(probes, name);
+}
 
-System::System(Catalog catalog) : catalog_(std::move(catalog)) { checkers::register_rules(catalog_.rules); }
+System::System(Catalog catalog) : catalog_(std::move(catalog)) {
+  checkers::register_rules(catalog_.rules);
+}
 
 void System::add_usual_faults(Scenario& scenario) const {
   using enum FaultKind;
   const Topology topology = topology_of(scenario);
   scenario.chaos = {.from = scenario.duration / 10};
-  for (const FaultKind kind : {power_loss, kill, pause, partition, one_way_partition, clog, reset, slow_network, slow_disk}) {
+  for (const FaultKind kind : {power_loss, kill, pause, partition, one_way_partition, clog, reset,
+                               slow_network, slow_disk}) {
     FaultFamily family;
     family.every = std::max<Duration>(scenario.duration / 2, 1ms);
-    if (!miss_of(*this, topology, kind, family)) scenario.chaos.families.emplace(info_of(kind).name, family);
+    if (!miss_of(*this, topology, kind, family))
+      scenario.chaos.families.emplace(info_of(kind).name, family);
   }
 }
 

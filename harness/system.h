@@ -1,8 +1,10 @@
-// The system under test. Faults, seeds, shrinking, `why`, the hunt and the reports know a system only through this file.
+// The system under test. Faults, seeds, shrinking, `why`, the hunt and the reports know a system
+// only through this file.
 //
-// A System is one kind of system: "Kafka", or yours. It is constant, and reads scenarios. A Deployment is that system in one run.
-// Three functions are required; each optional one adds one feature. The models are Jepsen's DB, Client and Checker, and the
-// workloads of FoundationDB. docs/testing/your-own-system.md is the tutorial.
+// A System is one kind of system: "Kafka", or yours. It is constant, and reads scenarios. A
+// Deployment is that system in one run. Three functions are required; each optional one adds one
+// feature. The models are Jepsen's DB, Client and Checker, and the workloads of FoundationDB.
+// docs/testing/your-own-system.md is the tutorial.
 #pragma once
 
 #include <cstddef>
@@ -42,7 +44,8 @@ class Deployment {
   virtual bool set_up() { return true; }
   /// The harness is about to start the clients and the faults.
   virtual void start_workload() {}
-  /// The scenario's duration is over, and the harness is about to end all faults. May run the world.
+  /// The scenario's duration is over, and the harness is about to end all faults. May run the
+  /// world.
   virtual void stop_workload() {}
   /// All nodes run and no fault is in force. May run the world, for final reads.
   virtual void settle() {}
@@ -58,8 +61,8 @@ class Deployment {
   virtual std::string server_with_id(std::int32_t /*id*/) const { return {}; }
   /// A fault is about to end the process of `node`.
   virtual void before_end(const std::string& /*node*/) {}
-  /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of an operator, the node is
-  /// down with its new disk, and the harness will start it again.
+  /// Carries out `stop` and the faults of programs. After `wipe`, `rename_host` and the faults of
+  /// an operator, the node is down with its new disk, and the harness will start it again.
   virtual void on_fault(const FaultSpec& /*fault*/, const std::string& /*node*/) {}
   /// Called ten times a second from the start of the workload to the audit. Check invariants here.
   virtual void on_tick() {}
@@ -75,7 +78,9 @@ class Deployment {
 
 /// A scenario that is part of the program, so that it runs in any directory.
 struct ScenarioFile {
-  std::string_view path;  // A path such as "disk/power-loss.toml". The hunt uses "random.toml" and the files in "hunt/" as its profiles.
+  /// A path such as "disk/power-loss.toml". The hunt uses "random.toml" and the files in "hunt/" as
+  /// its profiles.
+  std::string_view path;
   std::string_view text;
 };
 
@@ -153,17 +158,24 @@ class System {
   virtual void sample(SampledScenario& /*drawn*/) const {}
 
   /// Whether any node of the scenario has this probe of the catalog in its code.
-  virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const { return true; }
+  virtual bool can_reach(const Probe& /*probe*/, const Scenario& /*scenario*/) const {
+    return true;
+  }
   /// Called once before the runs of a command. Their processes inherit what this function computes.
   /// Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
-  /// A system whose scenarios can start programs has to name them here, or a page could run them without consent.
-  virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const { return {}; }
+  /// A system whose scenarios can start programs has to name them here, or a page could run them
+  /// without consent.
+  virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const {
+    return {};
+  }
   /// Returns whether fork() copies a whole run. If not, each branch of a run is run from the start.
   virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
   /// Returns the requests that a fault can hold back. The list is empty if requests cannot be
   /// recognised in the system's traffic.
-  virtual std::vector<std::string_view> request_names(const Scenario& /*scenario*/) const { return {}; }
+  virtual std::vector<std::string_view> request_names(const Scenario& /*scenario*/) const {
+    return {};
+  }
   /// Returns the name of the request that begins with these bytes, or an empty string if none does.
   virtual std::string_view request_in(Bytes /*head*/) const { return {}; }
 
@@ -175,12 +187,14 @@ class System {
   /// Describes the system's own parts of a sampled scenario in words: "3 brokers".
   virtual std::vector<std::string> needs(const Scenario& /*drawn*/) const { return {}; }
   /// Returns whether a violation of `rule` in `smaller` can be the same failure as in `scenario`.
-  virtual bool may_shrink_to(const Scenario& /*smaller*/, const Scenario& /*scenario*/, std::string_view /*rule*/) const {
+  virtual bool may_shrink_to(const Scenario& /*smaller*/, const Scenario& /*scenario*/,
+                             std::string_view /*rule*/) const {
     return true;
   }
   /// Removes the requirements whose only purpose is to make a run test enough.
   virtual void drop_requirements(Scenario& /*scenario*/) const {}
-  /// The system makes every loss of data a failure, even if the loss breaks no promise. The events of a run do not change.
+  /// The system makes every loss of data a failure, even if the loss breaks no promise. The events
+  /// of a run do not change.
   virtual void forbid_loss(Scenario& /*scenario*/) const {}
 
   // --- hunting ---

@@ -19,10 +19,10 @@ struct Cause {
 
   Kind kind = Kind::reaction;
   Duration at{};
-  std::string node;  // A name such as "broker-1". It is empty if no single node is concerned.
+  std::string node;     // A name such as "broker-1". It is empty if no single node is concerned.
   std::string subject;  // A name such as "orders-0". It is empty if there is no single subject.
   std::string text;     // "broker-1 lost power with 161 records of orders-0 unsynced"
-  std::string id{};  // The kind of the event, or the name of the violated rule.
+  std::string id{};     // The kind of the event, or the name of the violated rule.
 };
 
 /// `failed` out of `runs` runs showed the same impact.
@@ -35,7 +35,9 @@ struct Odds {
 struct PartExperiment {
   enum class Need : std::uint8_t {
     necessary,  // No run fails without this part, and enough runs fail with it to rule out chance.
-    either,  // Runs fail without this part, but this part and the parts in `others` are necessary as a group.
+    // Runs fail without this part, but this part and the parts in `others` are necessary as a
+    // group.
+    either,
     needless,  // At least one run fails without this part.
     unknown,  // No run fails without this part, but too few runs fail with it to conclude anything.
   };
@@ -63,13 +65,13 @@ struct Decision {
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
-  std::string remedy;  // The usual fix, if the failure looks like a known mistake.
+  std::string remedy;        // The usual fix, if the failure looks like a known mistake.
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
-  Odds whole;                         // The failure rate of the complete scenario, under fresh random streams.
-  std::vector<Outlook> curve;         // Sorted by time. Empty if there was no time for experiments.
+  Odds whole;  // The failure rate of the complete scenario, under fresh random streams.
+  std::vector<Outlook> curve;  // Sorted by time. Empty if there was no time for experiments.
   std::optional<Decision> decided;
   std::uint64_t runs = 0;  // The number of runs that the experiments took.
-  bool complete = false;  // This is false if time ran out.
+  bool complete = false;   // This is false if time ran out.
 };
 
 }  // namespace faultline::reports

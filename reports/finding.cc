@@ -25,7 +25,8 @@ Json all_of(const checkers::Sentence& sentence, Tell tell) {
   for (const checkers::Part& each : sentence.parts()) {
     const auto* found = std::get_if<Kind>(&each);
     if (found == nullptr) continue;
-    if (Json told = tell(*found); std::ranges::find(list, told) == list.end()) list.push_back(std::move(told));
+    if (Json told = tell(*found); std::ranges::find(list, told) == list.end())
+      list.push_back(std::move(told));
   }
   return list;
 }
@@ -33,15 +34,20 @@ Json all_of(const checkers::Sentence& sentence, Tell tell) {
 }  // namespace
 
 std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history) {
-  const std::string text = history == nullptr ? to_text(finding.sentence) : to_text(finding.sentence, *history);
+  const std::string text =
+      history == nullptr ? to_text(finding.sentence) : to_text(finding.sentence, *history);
   return finding.seen ? "at " + checkers::seconds_text(finding.seen->at) + ", " + text : text;
 }
 
 Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history) {
   const checkers::Names names = history == nullptr ? checkers::Names() : history->names;
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
-  Json json{{"anomaly", finding.anomaly}, {"failure", finding.failure}, {"severity", to_string(rule.severity)},
-            {"rule", rule.promise},       {"source", rule.source},      {"text", finding_text(finding, history)}};
+  Json json{{"anomaly", finding.anomaly},
+            {"failure", finding.failure},
+            {"severity", to_string(rule.severity)},
+            {"rule", rule.promise},
+            {"source", rule.source},
+            {"text", finding_text(finding, history)}};
 
   if (!finding.variant.empty()) json["variant"] = finding.variant;
   if (!finding.subject.empty()) json["subject"] = finding.subject.name;
@@ -51,12 +57,17 @@ Json finding_json(const checkers::Finding& finding, const checkers::LogHistory* 
   }
   if (finding.seen) json["seen_ns"] = finding.seen->at.time_since_epoch().count();
 
-  json["offsets"] = all_of<part::Offset>(finding.sentence, [](part::Offset offset) { return offset.offset; });
-  json["values"] = all_of<part::Value>(finding.sentence, [&](part::Value value) { return names.value(value.value); });
-  json["nodes"] = all_of<part::Node>(finding.sentence, [&](part::Node node) { return names.node(node.node); });
-  json["numbers"] = all_of<part::Number>(finding.sentence, [](part::Number number) { return number.number; });
+  json["offsets"] =
+      all_of<part::Offset>(finding.sentence, [](part::Offset offset) { return offset.offset; });
+  json["values"] = all_of<part::Value>(finding.sentence,
+                                       [&](part::Value value) { return names.value(value.value); });
+  json["nodes"] =
+      all_of<part::Node>(finding.sentence, [&](part::Node node) { return names.node(node.node); });
+  json["numbers"] =
+      all_of<part::Number>(finding.sentence, [](part::Number number) { return number.number; });
   json["operations"] = Json::array();
-  for (const std::uint32_t operation : finding.witness) json["operations"].push_back(operation_json(operation, history));
+  for (const std::uint32_t operation : finding.witness)
+    json["operations"].push_back(operation_json(operation, history));
   return json;
 }
 
@@ -68,7 +79,8 @@ std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHist
     const auto* named = std::get_if<checkers::part::Value>(&part);
     if (named == nullptr) continue;
     for (const checkers::LogRecord& record : history.records) {
-      if (record.value == named->value && record.partition == partition && record.offset != checkers::no_offset)
+      if (record.value == named->value && record.partition == partition &&
+          record.offset != checkers::no_offset)
         return record.offset;
     }
   }

@@ -1,4 +1,5 @@
-// One finding, as a sentence for people and as JSON for programs. docs/checkers/finding-format.md describes the JSON.
+// One finding, as a sentence for people and as JSON for programs. docs/checkers/finding-format.md
+// describes the JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -16,7 +17,8 @@ namespace faultline::reports {
 std::string finding_text(const checkers::Finding& finding, const checkers::LogHistory* history);
 
 /// Returns the fields of a finding and of the violated rule.
-nlohmann::ordered_json finding_json(const checkers::Finding& finding, const checkers::LogHistory* history);
+nlohmann::ordered_json finding_json(const checkers::Finding& finding,
+                                    const checkers::LogHistory* history);
 
 /// The offset of the record that the finding is about; else checkers::no_offset.
 std::int64_t record_of(const checkers::Finding& finding, const checkers::LogHistory& history);

@@ -41,7 +41,8 @@ void add_lane(const std::string& lane, Grid& grid) {
   for (Box& box : grid.boxes) {
     if (box.lane == lane) by_first_row[box.first_row] = &box;
   }
-  std::vector<std::size_t> taken_until;  // The row up to which each of the lane's columns is occupied.
+  // The row up to which each of the lane's columns is occupied.
+  std::vector<std::size_t> taken_until;
   for (const auto& [row, box] : by_first_row) {
     std::size_t column = 0;
     while (column < taken_until.size() && taken_until[column] >= row) ++column;

@@ -31,7 +31,9 @@ struct Box {
 struct Grid {
   /// Holds the lane of each column. Lanes are ordered by their first boxes.
   std::vector<std::string> columns;
-  std::vector<Time> rows;  // The time of each row. A moment has several rows if several things happen in one lane at that moment.
+  /// The time of each row. A moment has several rows if several things happen in one lane at that
+  /// moment.
+  std::vector<Time> rows;
   std::vector<Box> boxes;  // The boxes, in input order.
 };
 

@@ -55,10 +55,12 @@ ordered_json verdict_json(const checkers::Verdict& verdict, const checkers::LogH
   if (!verdict.reason.empty()) json["reason"] = verdict.reason;
   json["anomalies"] = ordered_json::array();
   for (const checkers::AnomalyCount& entry : verdict.counts) {
-    json["anomalies"].push_back({{"anomaly", entry.anomaly}, {"count", entry.count}, {"failure", entry.failure}});
+    json["anomalies"].push_back(
+        {{"anomaly", entry.anomaly}, {"count", entry.count}, {"failure", entry.failure}});
   }
   json["findings"] = ordered_json::array();
-  for (const checkers::Finding& finding : verdict.findings) json["findings"].push_back(finding_json(finding, history));
+  for (const checkers::Finding& finding : verdict.findings)
+    json["findings"].push_back(finding_json(finding, history));
   json["tested"] = vacuity_json(verdict.vacuity);
   return json;
 }

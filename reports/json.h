@@ -10,7 +10,8 @@ namespace faultline::reports {
 
 /// Returns {"verdict", "reason", "anomalies", "findings", "tested"}. `history` is as in
 /// finding_json().
-nlohmann::ordered_json verdict_json(const checkers::Verdict& verdict, const checkers::LogHistory* history);
+nlohmann::ordered_json verdict_json(const checkers::Verdict& verdict,
+                                    const checkers::LogHistory* history);
 
 /// Returns how much was tested, as an object with one member for each field of `did`.
 nlohmann::ordered_json vacuity_json(const checkers::Vacuity& did);

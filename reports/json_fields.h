@@ -1,8 +1,11 @@
-// JsonFields: moves values between a struct and its JSON, so that a struct lists its fields once for both directions.
+// JsonFields: moves values between a struct and its JSON, so that a struct lists its fields once
+// for both directions.
 //
-//   void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs", it.runs); }
+//   void list_fields(const JsonFields& field, Odds& it) { field("failed", it.failed)("runs",
+//   it.runs); }
 //
-// That function is in the namespace of the struct. An enum is written by name if there is a names_of() for it, else by number.
+// That function is in the namespace of the struct. An enum is written by name if there is a
+// names_of() for it, else by number.
 #pragma once
 
 #include <algorithm>
@@ -36,7 +39,8 @@ struct JsonFields {
       const auto names = names_of(value);
       std::string name(names.at(static_cast<std::size_t>(value)));
       carry(name);
-      if (const auto known = std::ranges::find(names, name); known != names.end()) value = static_cast<T>(known - names.begin());
+      if (const auto known = std::ranges::find(names, name); known != names.end())
+        value = static_cast<T>(known - names.begin());
     } else if (reading) {
       json.get_to(value);
     } else {

@@ -34,9 +34,12 @@ class Lanes {
   std::string run() {
     std::string label = result_.text;
     if (shown_.size() < result_.witness.size()) {
-      label += fmt::format(" ({} earlier operations are not shown)", result_.witness.size() - shown_.size());
+      label += fmt::format(" ({} earlier operations are not shown)",
+                           result_.witness.size() - shown_.size());
     }
-    text_ = "digraph lanes {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" fontsize=9];\n";
+    text_ =
+        "digraph lanes {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" "
+        "fontsize=9];\n";
     text_ += fmt::format("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";\n", escaped(label));
     for (const auto& [process, lane] : lanes_) draw_lane(process, lane);
     for (const WitnessOperation& operation : shown_) draw(operation);
@@ -61,31 +64,39 @@ class Lanes {
   double right_edge() const { return across(static_cast<int>(columns_.size())); }
 
   void draw_lane(std::int32_t process, int lane) {
-    text_ += fmt::format("  \"lane{}\" [shape=plaintext fontsize=11 label=\"process {}\" pos=\"{:.2f},{:.2f}!\"];\n", lane,
-                         process, lane_name_at, down(lane));
-    text_ += fmt::format("  \"lane{}e\" [shape=point style=invis pos=\"{:.2f},{:.2f}!\"];\n", lane, right_edge() + 1, down(lane));
+    text_ += fmt::format(
+        "  \"lane{}\" [shape=plaintext fontsize=11 label=\"process {}\" pos=\"{:.2f},{:.2f}!\"];\n",
+        lane, process, lane_name_at, down(lane));
+    text_ += fmt::format("  \"lane{}e\" [shape=point style=invis pos=\"{:.2f},{:.2f}!\"];\n", lane,
+                         right_edge() + 1, down(lane));
     text_ += fmt::format("  \"lane{}\" -> \"lane{}e\" [color=gray80 arrowsize=0.6];\n", lane, lane);
   }
 
   void draw(const WitnessOperation& operation) {
     const double begin = across(columns_.at(operation.invoke_index));
-    const double end = operation.indefinite ? right_edge() : across(columns_.at(operation.completion_index));
+    const double end =
+        operation.indefinite ? right_edge() : across(columns_.at(operation.completion_index));
     const double width = end - begin;
     const auto letters = static_cast<std::size_t>(width / letter_width);
-    std::string label = operation.text.size() <= letters * 2 ? operation.text : operation.text.substr(0, letters * 2) + " ...";
+    std::string label = operation.text.size() <= letters * 2
+                            ? operation.text
+                            : operation.text.substr(0, letters * 2) + " ...";
     if (label.size() > letters && letters > 0) label.insert(letters, "\n");
     std::string shown;
-    for (const char c : label) shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
+    for (const char c : label)
+      shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
     const char* unordered_note = operation.stuck ? "\\nno position" : "";
-    const std::string location = operation.placed ? fmt::format("\\n{}", operation.position + 1) : unordered_note;
+    const std::string location =
+        operation.placed ? fmt::format("\\n{}", operation.position + 1) : unordered_note;
     std::string_view style = "style=filled fillcolor=white color=gray60 fontcolor=gray40";
     if (operation.placed) style = "style=filled fillcolor=\"#d8e2f7\" color=\"#27408b\"";
     if (operation.indefinite) style = "style=\"filled,dashed\" fillcolor=\"#f4f4f4\" color=gray50";
     if (operation.stuck) style = "style=filled fillcolor=\"#f7c6c5\" color=\"#b3261e\" penwidth=2";
     text_ += fmt::format(
-        "  \"op{}\" [label=\"{}{}\" tooltip=\"op {}\" pos=\"{:.2f},{:.2f}!\" fixedsize=true width={:.2f} height={} {}];\n",
-        operation.index, shown, location, operation.source, (begin + end) / 2, down(lanes_.at(operation.process)), width, box_height,
-        style);
+        "  \"op{}\" [label=\"{}{}\" tooltip=\"op {}\" pos=\"{:.2f},{:.2f}!\" fixedsize=true "
+        "width={:.2f} height={} {}];\n",
+        operation.index, shown, location, operation.source, (begin + end) / 2,
+        down(lanes_.at(operation.process)), width, box_height, style);
   }
 
   const linearizability::Result& result_;

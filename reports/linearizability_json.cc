@@ -9,7 +9,9 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Json operation_json(const linearizability::WitnessOperation& operation) {
-  Json json{{"op", operation.source}, {"process", operation.process}, {"invoked", operation.invoke_index}};
+  Json json{{"op", operation.source},
+            {"process", operation.process},
+            {"invoked", operation.invoke_index}};
   json["completed"] = operation.indefinite ? Json() : Json(operation.completion_index);
   json["text"] = operation.text;
   json["place"] = operation.placed ? Json(operation.position) : Json();
@@ -31,7 +33,8 @@ Json linearizability_json(const linearizability::Result& result) {
   json["minimal"] = result.minimal;
   json["left_out"] = result.witness_left_out;
   json["witness"] = Json::array();
-  for (const linearizability::WitnessOperation& operation : result.witness) json["witness"].push_back(operation_json(operation));
+  for (const linearizability::WitnessOperation& operation : result.witness)
+    json["witness"].push_back(operation_json(operation));
   return json;
 }
 

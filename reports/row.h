@@ -9,7 +9,8 @@ namespace faultline::reports {
 struct Row {
   std::string label;
   std::string text;
-  bool brief = false;  // Whether the row also appears in the short form, which must fit on one screen.
+  /// Whether the row also appears in the short form, which must fit on one screen.
+  bool brief = false;
 };
 
 /// Returns a row with the items separated by commas, or with "none".

@@ -20,7 +20,8 @@ struct Span {
 };
 
 Span span_of(const LogHistory& history, const Finding& finding) {
-  if (finding.witness.empty()) return finding.seen ? Span{finding.seen->from, finding.seen->at} : Span{};
+  if (finding.witness.empty())
+    return finding.seen ? Span{finding.seen->from, finding.seen->at} : Span{};
   Span span{Time::max(), Time::min()};
   for (const std::uint32_t index : finding.witness) {
     ENSURE(index < history.operations.size());
@@ -41,7 +42,8 @@ std::size_t keep_ends(std::vector<Item>& items, std::size_t max) {
 }
 
 /// Returns the witness's operations, and the other operations that were invoked closest to them.
-std::vector<std::uint32_t> operations_around(const LogHistory& history, const std::vector<std::uint32_t>& witness,
+std::vector<std::uint32_t> operations_around(const LogHistory& history,
+                                             const std::vector<std::uint32_t>& witness,
                                              const Span& span, std::size_t max) {
   struct Candidate {
     std::uint32_t distance;
@@ -72,13 +74,18 @@ std::vector<std::uint32_t> operations_around(const LogHistory& history, const st
   return operations;
 }
 
-std::vector<Scene::Event> events_in(std::span<const RunEvent> events, const Finding& finding, const Span& span) {
+std::vector<Scene::Event> events_in(std::span<const RunEvent> events, const Finding& finding,
+                                    const Span& span) {
   std::vector<Scene::Event> shown;
   for (const RunEvent& event : events) {
-    const bool concerns = event.subjects.empty() || finding.subject.empty() || event.is_about(finding.subject);
+    const bool concerns =
+        event.subjects.empty() || finding.subject.empty() || event.is_about(finding.subject);
     // A fault is shown by its interval.
-    if (event.role == RunEvent::Role::fault || event.at < span.begin || event.at > span.end || !concerns) continue;
-    if (!shown.empty() && shown.back().event->node == event.node && shown.back().event->text == event.text) {
+    if (event.role == RunEvent::Role::fault || event.at < span.begin || event.at > span.end ||
+        !concerns)
+      continue;
+    if (!shown.empty() && shown.back().event->node == event.node &&
+        shown.back().event->text == event.text) {
       ++shown.back().times;
     } else {
       shown.push_back({&event});
@@ -93,13 +100,15 @@ Time end_of(const LogOperation& operation) {
   return operation.completion_index == checkers::no_event ? operation.invoked : operation.completed;
 }
 
-Scene scene_of(const LogHistory& history, const Finding& finding, std::span<const RunEvent> events, const SceneLimits& limits) {
+Scene scene_of(const LogHistory& history, const Finding& finding, std::span<const RunEvent> events,
+               const SceneLimits& limits) {
   Scene scene;
   scene.witness = finding.witness;
   std::sort(scene.witness.begin(), scene.witness.end());
   scene.witness.erase(std::unique(scene.witness.begin(), scene.witness.end()), scene.witness.end());
   const Span span = span_of(history, finding);
-  if (!scene.witness.empty()) scene.operations = operations_around(history, scene.witness, span, limits.max_operations);
+  if (!scene.witness.empty())
+    scene.operations = operations_around(history, scene.witness, span, limits.max_operations);
   for (const FaultInterval& fault : history.faults) {
     if (fault.begin <= span.end && fault.end >= span.begin) scene.faults.push_back(&fault);
   }

@@ -28,9 +28,11 @@ struct Scene {
     std::size_t times = 1;  // The number of consecutive repetitions.
   };
 
-  std::vector<std::uint32_t> witness;                  // ascending
-  std::vector<std::uint32_t> operations;  // The operation indices in ascending order, including the witness.
-  std::vector<const checkers::FaultInterval*> faults;  // The faults, in the same order as in the history.
+  std::vector<std::uint32_t> witness;  // ascending
+  /// The operation indices in ascending order, including the witness.
+  std::vector<std::uint32_t> operations;
+  /// The faults, in the same order as in the history.
+  std::vector<const checkers::FaultInterval*> faults;
   std::vector<Event> events;
   // These count the faults and events that were omitted from the middle of the shown interval.
   std::size_t faults_left_out = 0;
@@ -42,8 +44,8 @@ struct Scene {
 /// left out.
 ///
 /// `events`: what is known besides the history, in order of time.
-Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding, std::span<const checkers::RunEvent> events,
-               const SceneLimits& limits);
+Scene scene_of(const checkers::LogHistory& history, const checkers::Finding& finding,
+               std::span<const checkers::RunEvent> events, const SceneLimits& limits);
 
 /// Returns the time at which an operation ended, as far as the history shows.
 Time end_of(const checkers::LogOperation& operation);

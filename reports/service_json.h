@@ -17,7 +17,8 @@ inline void list_fields(const reports::JsonFields& field, Service& it) {
   field("write_outage_ns", it.write_outage)("read_outage_ns", it.read_outage);
   field("produce_latency", it.produce_latency)("end_to_end_latency", it.end_to_end_latency);
   field("operation_latency", it.operation_latency);
-  field("duplicated", it.duplicated)("reordered", it.reordered)("delivered", it.delivered)("redelivered", it.redelivered);
+  field("duplicated", it.duplicated)("reordered", it.reordered)("delivered", it.delivered)(
+      "redelivered", it.redelivered);
 }
 
 inline void list_fields(const reports::JsonFields& field, Examined& it) {

@@ -16,6 +16,7 @@ namespace faultline::reports {
 /// finding is a failure. A finding that no operation shows gets its own box at the time when it was
 /// seen.
 std::string spacetime_dot(const checkers::LogHistory& history, const checkers::Finding& finding,
-                          std::span<const checkers::RunEvent> events = {}, const SceneLimits& limits = {});
+                          std::span<const checkers::RunEvent> events = {},
+                          const SceneLimits& limits = {});
 
 }  // namespace faultline::reports

@@ -18,8 +18,9 @@ using checkers::Service;
 constexpr std::size_t seeds_kept = 12;  // This limit applies to each outcome.
 
 // The labels are listed in display order.
-constexpr std::array<std::string_view, 8> measure_labels{"write outage", "read outage", "produce p99", "delivery p99",
-                                                         "latency p99",  "duplicated",  "reordered",   "redelivered"};
+constexpr std::array<std::string_view, 8> measure_labels{
+    "write outage", "read outage", "produce p99", "delivery p99",
+    "latency p99",  "duplicated",  "reordered",   "redelivered"};
 
 std::int64_t to_three_digits(std::int64_t value) {
   std::int64_t unit = 1;
@@ -59,7 +60,8 @@ void add_outcome(OutcomeCount& sum, const OutcomeCount& more) {
 
 void add_distribution(Distribution& sum, const Distribution& more) {
   add_counts(sum.runs, more.runs);
-  if (more.worst < sum.worst || (more.worst == sum.worst && sum.worst_seed <= more.worst_seed)) return;
+  if (more.worst < sum.worst || (more.worst == sum.worst && sum.worst_seed <= more.worst_seed))
+    return;
   sum.worst = more.worst;
   sum.worst_seed = more.worst_seed;
 }
@@ -87,8 +89,8 @@ std::string Distribution::text(std::int64_t value) const {
 }
 
 std::string Distribution::summary() const {
-  return fmt::format("median {}, p90 {}, worst {}{}", text(percentile(50)), text(percentile(90)), text(worst),
-                     worst_seed ? fmt::format(" (seed {})", *worst_seed) : "");
+  return fmt::format("median {}, p90 {}, worst {}{}", text(percentile(50)), text(percentile(90)),
+                     text(worst), worst_seed ? fmt::format(" (seed {})", *worst_seed) : "");
 }
 
 Statistics& Statistics::operator+=(const Statistics& other) {
@@ -96,11 +98,14 @@ Statistics& Statistics::operator+=(const Statistics& other) {
   add_counts(broken, other.broken);
   add_counts(tolerated, other.tolerated);
   add_counts(faults, other.faults);
-  add_by_key(examined, other.examined, &checkers::Examined::noun, [](auto& sum, const auto& more) { sum.count += more.count; });
+  add_by_key(examined, other.examined, &checkers::Examined::noun,
+             [](auto& sum, const auto& more) { sum.count += more.count; });
   add_by_key(distributions, other.distributions, &Distribution::label, add_distribution);
   std::ranges::sort(outcomes, {}, &OutcomeCount::verdict);
   std::ranges::sort(examined, {}, &checkers::Examined::noun);
-  std::ranges::sort(distributions, {}, [](const Distribution& one) { return std::ranges::find(measure_labels, one.label); });
+  std::ranges::sort(distributions, {}, [](const Distribution& one) {
+    return std::ranges::find(measure_labels, one.label);
+  });
   return *this;
 }
 
@@ -110,11 +115,14 @@ std::uint64_t Statistics::runs() const {
   return runs;
 }
 
-std::vector<Distribution> distributions_of(const Service& service, std::optional<std::uint64_t> seed) {
+std::vector<Distribution> distributions_of(const Service& service,
+                                           std::optional<std::uint64_t> seed) {
   std::vector<Distribution> all;
   auto label = measure_labels.begin();
   const auto add_time = [&](bool measured, Duration time) {
-    if (measured) all.push_back({std::string(*label), true, {{to_three_digits(time.count()), 1}}, time.count(), seed});
+    if (measured)
+      all.push_back(
+          {std::string(*label), true, {{to_three_digits(time.count()), 1}}, time.count(), seed});
     ++label;
   };
   const auto add_count = [&](bool measured, std::uint64_t records) {
@@ -125,7 +133,8 @@ std::vector<Distribution> distributions_of(const Service& service, std::optional
 
   add_time(service.has_writers, service.write_outage);
   add_time(service.has_readers, service.read_outage);
-  for (const Latency& latency : {service.produce_latency, service.end_to_end_latency, service.operation_latency})
+  for (const Latency& latency :
+       {service.produce_latency, service.end_to_end_latency, service.operation_latency})
     add_time(latency.samples > 0, latency.p99);
   add_count(service.is_log, service.duplicated);
   add_count(service.is_log, service.reordered);
@@ -136,23 +145,30 @@ std::vector<Distribution> distributions_of(const Service& service, std::optional
 std::vector<Row> service_rows(const Service& service) {
   std::vector<Row> rows;
   std::vector<std::string> outages;
-  if (service.has_writers) outages.push_back(three_digit_time(service.write_outage) + " without writes");
-  if (service.has_readers) outages.push_back(three_digit_time(service.read_outage) + " without reads");
+  if (service.has_writers)
+    outages.push_back(three_digit_time(service.write_outage) + " without writes");
+  if (service.has_readers)
+    outages.push_back(three_digit_time(service.read_outage) + " without reads");
   if (!outages.empty()) rows.push_back(list_row("outage", outages));
 
-  const auto add_latency = [&](const char* label, const Latency& latency, std::string_view meaning) {
+  const auto add_latency = [&](const char* label, const Latency& latency,
+                               std::string_view meaning) {
     if (latency.samples == 0) return;
-    rows.push_back({label, fmt::format("median {}, p99 {}, worst {} {}", three_digit_time(latency.median),
-                                       three_digit_time(latency.p99), three_digit_time(latency.worst), meaning)});
+    rows.push_back(
+        {label,
+         fmt::format("median {}, p99 {}, worst {} {}", three_digit_time(latency.median),
+                     three_digit_time(latency.p99), three_digit_time(latency.worst), meaning)});
   };
   add_latency("produce", service.produce_latency, "from send to acknowledgement");
   add_latency("delivery", service.end_to_end_latency, "from send to first read");
   add_latency("latency", service.operation_latency, "from request to response");
 
   if (!service.is_log) return rows;
-  rows.push_back({"records", fmt::format("{} duplicated, {} reordered", service.duplicated, service.reordered)});
+  rows.push_back({"records", fmt::format("{} duplicated, {} reordered", service.duplicated,
+                                         service.reordered)});
   if (service.delivered > 0)
-    rows.back().text += fmt::format(", {} of {} given to a group more than once", service.redelivered, service.delivered);
+    rows.back().text += fmt::format(", {} of {} given to a group more than once",
+                                    service.redelivered, service.delivered);
   return rows;
 }
 
@@ -170,12 +186,16 @@ std::vector<Row> distribution_rows(const Statistics& statistics) {
   return rows;
 }
 
-void list_fields(const JsonFields& field, OutcomeCount& it) { field("verdict", it.verdict)("runs", it.runs)("seeds", it.seeds); }
+void list_fields(const JsonFields& field, OutcomeCount& it) {
+  field("verdict", it.verdict)("runs", it.runs)("seeds", it.seeds);
+}
 void list_fields(const JsonFields& field, Distribution& it) {
-  field("label", it.label)("is_time", it.is_time)("runs", it.runs)("worst", it.worst)("worst_seed", it.worst_seed);
+  field("label", it.label)("is_time", it.is_time)("runs", it.runs)("worst", it.worst)(
+      "worst_seed", it.worst_seed);
 }
 void list_fields(const JsonFields& field, Statistics& it) {
-  field("outcomes", it.outcomes)("broken", it.broken)("tolerated", it.tolerated)("faults", it.faults);
+  field("outcomes", it.outcomes)("broken", it.broken)("tolerated", it.tolerated)("faults",
+                                                                                 it.faults);
   field("examined", it.examined)("distributions", it.distributions);
 }
 
@@ -190,7 +210,8 @@ void from_json(const nlohmann::json& json, Statistics& statistics) {
   nlohmann::ordered_json fields = json;
   JsonFields{fields, true}.carry(statistics);
   std::erase_if(statistics.distributions, [](const Distribution& one) {
-    return one.size() == 0 || one.runs.begin()->first < 0 || one.runs.rbegin()->first > Duration::max().count() / 1000;
+    return one.size() == 0 || one.runs.begin()->first < 0 ||
+           one.runs.rbegin()->first > Duration::max().count() / 1000;
   });
 }
 

@@ -23,7 +23,8 @@ namespace faultline::reports {
 struct Distribution {
   std::string label{};
   bool is_time = false;  // Whether the values are nanoseconds. Otherwise they count records.
-  std::map<std::int64_t, std::uint64_t> runs{};  // The number of runs with each value. The map is never empty.
+  /// The number of runs with each value. The map is never empty.
+  std::map<std::int64_t, std::uint64_t> runs{};
   std::int64_t worst = 0;  // The worst value, without rounding.
   std::optional<std::uint64_t> worst_seed{};
 
@@ -58,7 +59,8 @@ struct Statistics {
 
 /// Returns the distributions of a single run. `seed` is empty if the seed alone does not repeat the
 /// run.
-std::vector<Distribution> distributions_of(const checkers::Service& service, std::optional<std::uint64_t> seed);
+std::vector<Distribution> distributions_of(const checkers::Service& service,
+                                           std::optional<std::uint64_t> seed);
 
 /// These functions format metrics for a terminal: the first for one run, the second for many runs.
 std::vector<Row> service_rows(const checkers::Service& service);

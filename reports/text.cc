@@ -19,7 +19,8 @@ constexpr std::size_t columns = 100;
 // breaks are kept.
 std::string wrapped(std::string_view text, std::string_view first_indent, std::string_view indent) {
   if (const std::size_t end = text.find('\n'); end != std::string_view::npos)
-    return wrapped(text.substr(0, end), first_indent, indent) + wrapped(text.substr(end + 1), indent, indent);
+    return wrapped(text.substr(0, end), first_indent, indent) +
+           wrapped(text.substr(end + 1), indent, indent);
 
   std::string result(first_indent);
   std::size_t column = first_indent.size();
@@ -52,14 +53,16 @@ std::string share(std::uint64_t part, std::uint64_t whole) {
 std::string names(const std::vector<std::string>& list) {
   constexpr std::size_t shown = 8;
   if (list.size() <= shown) return fmt::format("{}", fmt::join(list, ", "));
-  return fmt::format("{} and {} more", fmt::join(list.begin(), list.begin() + shown, ", "), list.size() - shown);
+  return fmt::format("{} and {} more", fmt::join(list.begin(), list.begin() + shown, ", "),
+                     list.size() - shown);
 }
 
 }  // namespace
 
 std::string rows_text(std::span<const Row> rows) {
   std::string text;
-  for (const Row& row : rows) text += wrapped(row.text, fmt::format("  {:<12}  ", row.label), std::string(16, ' '));
+  for (const Row& row : rows)
+    text += wrapped(row.text, fmt::format("  {:<12}  ", row.label), std::string(16, ' '));
   return text;
 }
 
@@ -72,15 +75,17 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
     if (finding == verdict.findings.end()) continue;
 
     const checkers::Rule& rule = checkers::rule_of(finding->anomaly);
-    text += wrapped(finding_text(*finding, history), fmt::format("  {}{}: ", entry.anomaly, entry.failure ? "" : " (allowed)"),
-                    "    ");
+    text +=
+        wrapped(finding_text(*finding, history),
+                fmt::format("  {}{}: ", entry.anomaly, entry.failure ? "" : " (allowed)"), "    ");
     text += wrapped(fmt::format("rule: {} ({})", rule.promise, rule.source), "      ", "        ");
 
     std::vector<std::uint32_t> witness = finding->witness;
     std::ranges::sort(witness);
     witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
     for (const std::uint32_t operation : witness) {
-      if (history != nullptr) text += wrapped(checkers::describe(*history, operation), "      ", "        ");
+      if (history != nullptr)
+        text += wrapped(checkers::describe(*history, operation), "      ", "        ");
     }
     if (entry.count > 1) text += fmt::format("      and {} more like it\n", entry.count - 1);
   }
@@ -93,14 +98,18 @@ std::vector<Row> vacuity_rows(const Vacuity& did) {
   };
   std::vector<Row> rows;
   rows.push_back(
-      {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})", did.operations, did.sends,
-                                 did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations))});
+      {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
+                                 did.operations, did.sends, did.polls, did.ok, did.failed,
+                                 did.indefinite, share(did.indefinite, did.operations))});
   rows.push_back({"acknowledged", records_read(did.acknowledged, did.acknowledged_read), true});
-  if (did.sent_acks_0 > 0) rows.push_back({"sent, acks=0", records_read(did.sent_acks_0, did.sent_acks_0_read), true});
+  if (did.sent_acks_0 > 0)
+    rows.push_back({"sent, acks=0", records_read(did.sent_acks_0, did.sent_acks_0_read), true});
   rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
-  rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults, did.faults_overlapping)});
+  rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults,
+                                        did.faults_overlapping)});
   if (!did.never_polled.empty()) rows.push_back({"never polled", names(did.never_polled)});
-  if (!did.never_read_to_end.empty()) rows.push_back({"end not read", names(did.never_read_to_end)});
+  if (!did.never_read_to_end.empty())
+    rows.push_back({"end not read", names(did.never_read_to_end)});
   return rows;
 }
 

@@ -1,6 +1,7 @@
 // Verdicts for a terminal: the findings in prose with their witnesses, what the run has tested.
 //
-// Plain ASCII, at most 100 columns where the material allows it, no colours: the caller knows what its terminal can do.
+// Plain ASCII, at most 100 columns where the material allows it, no colours: the caller knows what
+// its terminal can do.
 #pragma once
 
 #include <span>

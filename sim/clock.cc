@@ -20,10 +20,13 @@ Time SimClock::now() const {
   if (frozen_) return base_local_;
   const std::int64_t elapsed = (kernel_.now - base_world_).count();
   if (rate_ == million) return base_local_ + Duration(elapsed);
-  return base_local_ + Duration(static_cast<std::int64_t>(static_cast<Wide>(elapsed) * rate_ / million));
+  return base_local_ +
+         Duration(static_cast<std::int64_t>(static_cast<Wide>(elapsed) * rate_ / million));
 }
 
-WallTime SimClock::wall_now() const { return kernel_.options.wall_start + now().time_since_epoch() + wall_offset_; }
+WallTime SimClock::wall_now() const {
+  return kernel_.options.wall_start + now().time_since_epoch() + wall_offset_;
+}
 
 Time SimClock::world_time_of(Time local) const {
   if (frozen_ || local == no_deadline) return no_deadline;
@@ -31,7 +34,8 @@ Time SimClock::world_time_of(Time local) const {
   const std::int64_t ahead = (local - base_local_).count();
   if (rate_ == million) return after(base_world_, Duration(ahead));
   const Wide elapsed = (static_cast<Wide>(ahead) * million + rate_ - 1) / rate_;
-  return elapsed > INT64_MAX ? no_deadline : after(base_world_, Duration(static_cast<std::int64_t>(elapsed)));
+  return elapsed > INT64_MAX ? no_deadline
+                             : after(base_world_, Duration(static_cast<std::int64_t>(elapsed)));
 }
 
 void SimClock::set_drift(std::int32_t drift_ppm) {

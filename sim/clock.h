@@ -1,7 +1,9 @@
-// A node's two clocks as functions of virtual time: monotonic = base + elapsed * rate, wall = monotonic + start + offset.
+// A node's two clocks as functions of virtual time: monotonic = base + elapsed * rate, wall =
+// monotonic + start + offset.
 //
-// The rate differs from one by the drift; arithmetic is exact in 128-bit integers, so that the conversion in both directions
-// agrees on every machine. A frozen clock does not advance, and its timers do not fire until it runs again.
+// The rate differs from one by the drift; arithmetic is exact in 128-bit integers, so that the
+// conversion in both directions agrees on every machine. A frozen clock does not advance, and its
+// timers do not fire until it runs again.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +22,8 @@ class SimClock final : public Clock {
   Time now() const override;
   WallTime wall_now() const override;
 
-  /// The earliest virtual time at which now() is at least `local`; no_deadline if the clock is frozen.
+  /// The earliest virtual time at which now() is at least `local`; no_deadline if the clock is
+  /// frozen.
   Time world_time_of(Time local) const;
 
   /// Sets the wall clock forward or back.
@@ -38,7 +41,8 @@ class SimClock final : public Clock {
   Time base_world_{};
   Time base_local_{};
   Duration wall_offset_;
-  std::int64_t rate_ = 1'000'000;  // The number of local nanoseconds per million nanoseconds of world time.
+  /// The number of local nanoseconds per million nanoseconds of world time.
+  std::int64_t rate_ = 1'000'000;
   bool frozen_ = false;
 };
 

@@ -1,8 +1,8 @@
 // EventQueue: the future events of the world, in order of (virtual time, order of scheduling).
 //
-// Events are small typed values in one 4-ary heap: no allocation per event, no closure. An event names its connection or node by
-// slot and generation. So an event that outlives its target is recognised and dropped, and nothing is ever removed from the
-// middle of the heap.
+// Events are small typed values in one 4-ary heap: no allocation per event, no closure. An event
+// names its connection or node by slot and generation. So an event that outlives its target is
+// recognised and dropped, and nothing is ever removed from the middle of the heap.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@
 namespace faultline::sim {
 
 enum class EventKind : std::uint8_t {
-  deliver,  // The target is connection * 2 + the sending side.
-  connect_arrives,  // The target connection's request reaches the listener's machine.
+  deliver,           // The target is connection * 2 + the sending side.
+  connect_arrives,   // The target connection's request reaches the listener's machine.
   connect_responds,  // The target connection's response reaches the client.
-  timers,  // The target node's timers are due.
-  turn,  // The target node, which is slow, gets the processor.
-  disk,  // The target node's first disk operation is done.
-  callback,  // The target is the slot of the callback.
+  timers,            // The target node's timers are due.
+  turn,              // The target node, which is slow, gets the processor.
+  disk,              // The target node's first disk operation is done.
+  callback,          // The target is the slot of the callback.
   datagram_arrives,  // The target is a node.
 };
 
@@ -39,8 +39,9 @@ class EventQueue {
   Time next() const { return heap_.empty() ? no_deadline : heap_.front().at; }
 
   void push(const Event& event) {
-    const Entry entry{event.at, (next_order_++ << kind_bits) | static_cast<std::uint64_t>(event.kind), event.target,
-                      event.generation};
+    const Entry entry{event.at,
+                      (next_order_++ << kind_bits) | static_cast<std::uint64_t>(event.kind),
+                      event.target, event.generation};
     std::size_t index = heap_.size();
     heap_.push_back(entry);
     while (index > 0) {
@@ -59,7 +60,8 @@ class EventQueue {
     const Entry last = heap_.back();
     heap_.pop_back();
     if (!heap_.empty()) sift_down(last);
-    return Event{first.at, static_cast<EventKind>(first.order & ((1u << kind_bits) - 1)), first.target, first.generation};
+    return Event{first.at, static_cast<EventKind>(first.order & ((1u << kind_bits) - 1)),
+                 first.target, first.generation};
   }
 
  private:
@@ -72,7 +74,9 @@ class EventQueue {
     std::uint32_t target;
     std::uint32_t generation;
 
-    bool before(const Entry& other) const { return at != other.at ? at < other.at : order < other.order; }
+    bool before(const Entry& other) const {
+      return at != other.at ? at < other.at : order < other.order;
+    }
   };
 
   void sift_down(const Entry& entry) {

@@ -1,8 +1,8 @@
 // This file has two hashes. The first covers the payload of a message or a write. The second is a
 // rolling hash over all events of a run, so equal runs have equal hashes.
 //
-// They need not resist an attacker. They multiply and fold like the random streams, and are the same with every compiler and on
-// every supported machine, all of which are little-endian.
+// They need not resist an attacker. They multiply and fold like the random streams, and are the
+// same with every compiler and on every supported machine, all of which are little-endian.
 #pragma once
 
 #include <bit>
@@ -14,7 +14,8 @@
 
 namespace faultline::sim {
 
-static_assert(std::endian::native == std::endian::little, "hashes of payloads read words in memory order");
+static_assert(std::endian::native == std::endian::little,
+              "hashes of payloads read words in memory order");
 
 namespace detail {
 
@@ -24,8 +25,8 @@ inline std::uint64_t load_word(const std::uint8_t* at) {
   return word;
 }
 
-inline constexpr std::uint64_t lane_keys[4] = {0xa0761d6478bd642fu, 0xe7037ed1a0b428dbu, 0x8ebc6af09c88c6e3u,
-                                               0x589965cc75374cc3u};
+inline constexpr std::uint64_t lane_keys[4] = {0xa0761d6478bd642fu, 0xe7037ed1a0b428dbu,
+                                               0x8ebc6af09c88c6e3u, 0x589965cc75374cc3u};
 
 inline std::uint64_t absorb(std::uint64_t lane, const std::uint8_t* at, std::uint64_t key) {
   return mix64(load_word(at) ^ key, load_word(at + 8) ^ lane);
@@ -55,7 +56,8 @@ inline std::uint64_t hash_bytes(Bytes bytes, std::uint64_t seed = 0) {
     hash = mix64(lane0 ^ lane_keys[2], lane1) ^ mix64(lane2 ^ lane_keys[3], lane3);
   }
 
-  for (; left >= 16; left -= 16, at += 16) hash = mix64(load_word(at) ^ lane_keys[0], load_word(at + 8) ^ hash);
+  for (; left >= 16; left -= 16, at += 16)
+    hash = mix64(load_word(at) ^ lane_keys[0], load_word(at + 8) ^ hash);
   std::uint64_t tail[2] = {0, 0};
   if (left > 0) std::memcpy(tail, at, left);
   return mix64(tail[0] ^ lane_keys[1] ^ left, tail[1] ^ hash ^ lane_keys[2]);

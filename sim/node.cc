@@ -15,10 +15,14 @@ bool NodeBuggify::fires(std::string_view location) {
     // A buggify site is enabled on all nodes or on none. Each node samples separately when the site
     // fires.
     RandomStream enabled = kernel_.random.child("buggify sites").stream(location);
-    site = sites_.emplace(location, Site{enabled.chance(options.site_enabled), random_.stream(location)}).first;
+    site =
+        sites_
+            .emplace(location, Site{enabled.chance(options.site_enabled), random_.stream(location)})
+            .first;
   }
   if (!site->second.enabled || !site->second.random.chance(options.fires)) return false;
-  kernel_.record(node_, TraceKind::fault, static_cast<std::uint64_t>(FaultKind::buggify), hash_text(location));
+  kernel_.record(node_, TraceKind::fault, static_cast<std::uint64_t>(FaultKind::buggify),
+                 hash_text(location));
   kernel_.faults.count(FaultKind::buggify);
   return true;
 }
@@ -33,8 +37,9 @@ Result<std::string> NodeSecrets::read_file(const std::string& path) {
   return file->second;
 }
 
-Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet& internet, Host& host,
-           const DiskOptions& disk_options, const ClockOptions& clock_options, const DamageFilter& may_damage, Program program)
+Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet& internet,
+           Host& host, const DiskOptions& disk_options, const ClockOptions& clock_options,
+           const DamageFilter& may_damage, Program program)
     : Tasks(stacks),
       kernel_(kernel),
       ready_(ready),
@@ -59,8 +64,11 @@ Node::~Node() {
 void Node::start() {
   ENSURE(!running());
   ++incarnation_;
-  const RandomSource own = kernel_.random.child("node").child(host_.node_name).child("start " + std::to_string(incarnation_));
-  env_ = std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
+  const RandomSource own = kernel_.random.child("node")
+                               .child(host_.node_name)
+                               .child("start " + std::to_string(incarnation_));
+  env_ =
+      std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
   disk_.process_starts();
   state_ = State::running;
   host_.severed = false;
@@ -128,7 +136,8 @@ void Node::on_ready() {
     ready_.push(this);
   } else if (!turn_due_) {
     turn_due_ = true;
-    kernel_.at(after(kernel_.now, kernel_.options.turn_time * (slowness_ - 1)), EventKind::turn, id().value());
+    kernel_.at(after(kernel_.now, kernel_.options.turn_time * (slowness_ - 1)), EventKind::turn,
+               id().value());
   }
 }
 

@@ -1,9 +1,11 @@
-// Node: one simulated machine and the process on it: fibers, clock, network, disk, trace, and the Env made of them.
+// Node: one simulated machine and the process on it: fibers, clock, network, disk, trace, and the
+// Env made of them.
 //
-// A process is started by running the node's root function as its first fiber; it is over when that function returns, when it is
-// killed, or when the machine loses power. A process always ends in the same order. First the Env is severed: every call returns
-// `cancelled` and has no effect. Then the fibers are dropped, and their destructors cannot change the world. Then the kernel and
-// the disk decide what is left.
+// A process is started by running the node's root function as its first fiber; it is over when that
+// function returns, when it is killed, or when the machine loses power. A process always ends in
+// the same order. First the Env is severed: every call returns `cancelled` and has no effect. Then
+// the fibers are dropped, and their destructors cannot change the world. Then the kernel and the
+// disk decide what is left.
 #pragma once
 
 #include <functional>
@@ -16,10 +18,10 @@
 #include "runtime/env.h"
 #include "sim/clock.h"
 #include "sim/disk/disk.h"
-#include "sim/network/internet.h"
 #include "sim/kernel.h"
-#include "sim/ring.h"
+#include "sim/network/internet.h"
 #include "sim/network/sockets.h"
+#include "sim/ring.h"
 
 namespace faultline::sim {
 
@@ -28,7 +30,9 @@ using Program = std::function<void(Env& env)>;
 
 class NodeTrace final : public Trace {
  public:
-  NodeTrace(Kernel& kernel, NodeId node) : kernel_(kernel), node_(node) { set_threshold(kernel.options.trace_level); }
+  NodeTrace(Kernel& kernel, NodeId node) : kernel_(kernel), node_(node) {
+    set_threshold(kernel.options.trace_level);
+  }
 
  private:
   void record(const TracePoint& point, std::initializer_list<TraceField> fields) override {
@@ -56,7 +60,8 @@ class NodeBuggify final : public Buggify {
   std::map<std::string, Site, std::less<>> sites_;
 };
 
-/// The files outlive the node's process and its disk, like those that an operator has put into /etc.
+/// The files outlive the node's process and its disk, like those that an operator has put into
+/// /etc.
 class NodeSecrets final : public Secrets {
  public:
   explicit NodeSecrets(RandomStream random) : random_(random) {}
@@ -75,7 +80,8 @@ class Node final : public Tasks {
   enum class State : std::uint8_t { running, stopped, killed, crashed };
 
   Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet& internet, Host& host,
-       const DiskOptions& disk_options, const ClockOptions& clock_options, const DamageFilter& may_damage, Program program);
+       const DiskOptions& disk_options, const ClockOptions& clock_options,
+       const DamageFilter& may_damage, Program program);
   ~Node() override;
 
   /// Requires: the node is not running.
@@ -131,7 +137,7 @@ class Node final : public Tasks {
   std::uint64_t incarnation_ = 0;
   bool root_returned_ = false;
   bool paused_ = false;
-  bool queued_ = false;  // Whether the node is in ready_.
+  bool queued_ = false;    // Whether the node is in ready_.
   bool turn_due_ = false;  // Whether a turn event is in the queue.
   std::uint32_t slowness_ = 1;
   Time armed_ = no_deadline;  // The world time at which the next valid `timers` event is due.

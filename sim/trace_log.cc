@@ -29,9 +29,11 @@ std::string arguments_of(const TraceRecord& record) {
     case TraceKind::accept:
     case TraceKind::end_of_stream:
     case TraceKind::reset: return numbered("connection", record.a);
-    case TraceKind::connect_failed: return numbered("connection", record.a) + numbered("error", record.b);
+    case TraceKind::connect_failed:
+      return numbered("connection", record.a) + numbered("error", record.b);
     case TraceKind::write:
-      return numbered("connection", record.a >> 32) + numbered("bytes", record.a & UINT32_MAX) + numbered("hash", record.b);
+      return numbered("connection", record.a >> 32) + numbered("bytes", record.a & UINT32_MAX) +
+             numbered("hash", record.b);
     case TraceKind::read:
     case TraceKind::deliver: return numbered("connection", record.a) + numbered("bytes", record.b);
     case TraceKind::disk_open:
@@ -51,10 +53,11 @@ std::string arguments_of(const TraceRecord& record) {
 
 std::string_view to_string(TraceKind kind) {
   static constexpr std::string_view names[] = {
-      "node_start",    "node_stop",     "crash",       "kill",           "pause",     "resume",     "timers",
-      "listen",        "connect",       "established", "connect_failed", "accept",    "write",      "read",
-      "deliver",       "end_of_stream", "reset",       "disk_open",      "disk_read", "disk_write", "disk_sync",
-      "disk_truncate", "disk_names",    "disk_failed", "power_loss",     "fault",     "point"};
+      "node_start", "node_stop",  "crash",     "kill",          "pause",          "resume",
+      "timers",     "listen",     "connect",   "established",   "connect_failed", "accept",
+      "write",      "read",       "deliver",   "end_of_stream", "reset",          "disk_open",
+      "disk_read",  "disk_write", "disk_sync", "disk_truncate", "disk_names",     "disk_failed",
+      "power_loss", "fault",      "point"};
   static_assert(std::size(names) == static_cast<std::size_t>(TraceKind::point) + 1);
   return names[static_cast<std::size_t>(kind)];
 }
@@ -79,30 +82,35 @@ std::string RunLog::format(std::size_t index, const TraceLegend& legend) const {
   const TraceRecord& record = records_[index];
   std::string line = format_time(record.at - legend.begin);
   if (record.node != no_node) line += " " + legend.nodes.at(record.node.value());
-  if (record.kind != TraceKind::point) return line + " " + std::string(to_string(record.kind)) + arguments_of(record);
+  if (record.kind != TraceKind::point)
+    return line + " " + std::string(to_string(record.kind)) + arguments_of(record);
   const Point& point = points_[record.a];
   line += " " + std::string(point.point->name);
   for (std::uint32_t i = point.first_field; i < point.first_field + point.field_count; ++i) {
     const Field& field = fields_[i];
     line += " " + std::string(field.key) + "=";
-    line += field.text_bytes > 0 ? texts_.substr(field.text_offset, field.text_bytes) : std::to_string(field.number);
+    line += field.text_bytes > 0 ? texts_.substr(field.text_offset, field.text_bytes)
+                                 : std::to_string(field.number);
   }
   return line;
 }
 
 void TraceLog::on_event(std::function<void(const TraceEvent&)> listener) {
-  listener_ = [earlier = std::move(listener_), later = std::move(listener)](const TraceEvent& traced) {
+  listener_ = [earlier = std::move(listener_),
+               later = std::move(listener)](const TraceEvent& traced) {
     if (earlier) earlier(traced);
     later(traced);
   };
 }
 
-void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields) {
+void TraceLog::add_point(Time at, NodeId node, const TracePoint& point,
+                         std::initializer_list<TraceField> fields) {
   std::uint64_t content = hash_text(point.name);
   for (const TraceField& field : fields) {
     content = hash_text(field.key, content);
     content = field.text.empty()
-                  ? mix64(content ^ 0x9e3779b97f4a7c15u, static_cast<std::uint64_t>(field.number) ^ 0xa0761d6478bd642fu)
+                  ? mix64(content ^ 0x9e3779b97f4a7c15u,
+                          static_cast<std::uint64_t>(field.number) ^ 0xa0761d6478bd642fu)
                   : hash_text(field.text, content);
   }
 
@@ -110,8 +118,11 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   hash_.add(static_cast<std::uint64_t>(TraceKind::point), node.value());
   ++count_;
 
-  const TraceEvent traced{
-      .at = at, .node = node, .kind = TraceKind::point, .point = &point, .fields = {fields.begin(), fields.size()}};
+  const TraceEvent traced{.at = at,
+                          .node = node,
+                          .kind = TraceKind::point,
+                          .point = &point,
+                          .fields = {fields.begin(), fields.size()}};
   if (listener_ && point.level > TraceLevel::debug) listener_(traced);
   for (const auto& [watched, watcher] : watchers_) {
     if (watched == &point || watched == nullptr) watcher(traced);
@@ -122,10 +133,11 @@ void TraceLog::add_point(Time at, NodeId node, const TracePoint& point, std::ini
   // generation as the record.
   store(TraceRecord{at, TraceKind::point, node, 0, content, hash_.value()});
   young_.records_.back().a = young_.points_.size();
-  young_.points_.push_back(
-      {&point, static_cast<std::uint32_t>(young_.fields_.size()), static_cast<std::uint32_t>(fields.size())});
+  young_.points_.push_back({&point, static_cast<std::uint32_t>(young_.fields_.size()),
+                            static_cast<std::uint32_t>(fields.size())});
   for (const TraceField& field : fields) {
-    young_.fields_.push_back({field.key, field.number, static_cast<std::uint32_t>(young_.texts_.size()),
+    young_.fields_.push_back({field.key, field.number,
+                              static_cast<std::uint32_t>(young_.texts_.size()),
                               static_cast<std::uint32_t>(field.text.size())});
     young_.texts_ += field.text;
   }
@@ -141,7 +153,8 @@ std::vector<std::string> TraceLog::last(std::size_t limit) const {
   std::vector<std::string> lines;
   for (const RunLog* log : {&old_, &young_}) {
     for (std::size_t i = 0; i < log->records_.size(); ++i) {
-      const std::size_t newer = log->records_.size() - i + (log == &old_ ? young_.records_.size() : 0);
+      const std::size_t newer =
+          log->records_.size() - i + (log == &old_ ? young_.records_.size() : 0);
       if (newer <= limit) lines.push_back(log->format(i, legend_));
     }
   }
@@ -155,7 +168,8 @@ RunLog TraceLog::take() {
 
 std::optional<Divergence> first_divergence(const RunLog& first, const RunLog& second) {
   const std::size_t common = std::min(first.records().size(), second.records().size());
-  std::size_t low = 0;  // All events before `low` are equal, because each event's hash covers all earlier events.
+  // All events before `low` are equal, because each event's hash covers all earlier events.
+  std::size_t low = 0;
   std::size_t high = common;
   while (low < high) {
     const std::size_t middle = low + (high - low) / 2;

@@ -70,8 +70,8 @@ struct TraceRecord {
 struct TraceEvent {
   Time at;
   NodeId node;
-  TraceKind kind;  // The kind is node_start, node_stop, fault or point.
-  std::uint64_t number = 0;  // The incarnation for node_start, or the FaultKind for fault.
+  TraceKind kind;                     // The kind is node_start, node_stop, fault or point.
+  std::uint64_t number = 0;           // The incarnation for node_start, or the FaultKind for fault.
   const TracePoint* point = nullptr;  // This pointer is set if `kind` is point.
   std::span<const TraceField> fields{};
 };
@@ -81,7 +81,7 @@ std::string format_fields(std::span<const TraceField> fields);
 
 /// The information that is needed to format an event, besides its record.
 struct TraceLegend {
-  Time begin{};  // Printed times count from this time.
+  Time begin{};                    // Printed times count from this time.
   std::vector<std::string> nodes;  // The node names, indexed by NodeId.
 };
 
@@ -124,14 +124,17 @@ class TraceLog {
   TraceLog(TraceKeep keep, std::size_t window) : keep_(keep), window_(window) {}
 
   void add(Time at, NodeId node, TraceKind kind, std::uint64_t a = 0, std::uint64_t b = 0) {
-    hash_.add(static_cast<std::uint64_t>(at.time_since_epoch().count()) ^ (static_cast<std::uint64_t>(kind) << 56), a);
+    hash_.add(static_cast<std::uint64_t>(at.time_since_epoch().count()) ^
+                  (static_cast<std::uint64_t>(kind) << 56),
+              a);
     hash_.add(b, node.value());
     ++count_;
     if (keep_ != TraceKeep::none) store(TraceRecord{at, kind, node, a, b, hash_.value()});
     if (listener_ && is_notified(kind)) [[unlikely]]
       listener_({.at = at, .node = node, .kind = kind, .number = a});
   }
-  void add_point(Time at, NodeId node, const TracePoint& point, std::initializer_list<TraceField> fields);
+  void add_point(Time at, NodeId node, const TracePoint& point,
+                 std::initializer_list<TraceField> fields);
 
   /// Adds a listener that gets every later TraceEvent. Listeners run in the order in which they
   /// were added, and must not call the world.
@@ -139,7 +142,8 @@ class TraceLog {
 
   /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
   /// world, except for schedule().
-  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener) {
+  void on_points(const std::vector<const TracePoint*>& points,
+                 const std::function<void(const TraceEvent&)>& listener) {
     for (const TracePoint* point : points) watchers_.emplace_back(point, listener);
   }
 
@@ -157,7 +161,8 @@ class TraceLog {
 
  private:
   static bool is_notified(TraceKind kind) {
-    return kind == TraceKind::node_start || kind == TraceKind::node_stop || kind == TraceKind::fault;
+    return kind == TraceKind::node_start || kind == TraceKind::node_stop ||
+           kind == TraceKind::fault;
   }
   void store(const TraceRecord& record) {
     if (keep_ == TraceKeep::last && young_.records_.size() >= window_) [[unlikely]]

@@ -12,11 +12,12 @@ namespace faultline::sim {
 
 namespace {
 
-// A fiber that yields again and again keeps virtual time from passing. Without this limit it would hang the run.
+// A fiber that yields again and again keeps virtual time from passing. Without this limit it would
+// hang the run.
 constexpr std::uint64_t most_steps_at_an_instant = 1'000'000;
 
-/// While a world runs, a failed ENSURE prints its seed, time and node. Nested runs (a world inside a world's code) are not
-/// supported.
+/// While a world runs, a failed ENSURE prints its seed, time and node. Nested runs (a world inside
+/// a world's code) are not supported.
 class CheckContext {
  public:
   CheckContext(CheckContextPrinter printer, void* state) { set_check_context(printer, state); }
@@ -58,8 +59,10 @@ void World::State::run_ready_nodes() {
 void World::State::dispatch(const Event& event) {
   switch (event.kind) {
     case EventKind::deliver: return internet.on_deliver(event.target, event.generation);
-    case EventKind::connect_arrives: return internet.on_connect_arrives(event.target, event.generation);
-    case EventKind::connect_responds: return internet.on_connect_responds(event.target, event.generation);
+    case EventKind::connect_arrives:
+      return internet.on_connect_arrives(event.target, event.generation);
+    case EventKind::connect_responds:
+      return internet.on_connect_responds(event.target, event.generation);
     case EventKind::datagram_arrives: return internet.on_datagram_arrives(NodeId(event.target));
     case EventKind::timers: return nodes[event.target]->on_timers(event.generation);
     case EventKind::turn: return nodes[event.target]->on_turn();
@@ -115,16 +118,19 @@ void World::schedule(Time at, std::function<void()> callback) {
 }
 
 NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program program) {
-  return add_node(std::move(name), std::move(hosts), std::move(program), NodeOptions{.disk = options().disk, .clock = {}});
+  return add_node(std::move(name), std::move(hosts), std::move(program),
+                  NodeOptions{.disk = options().disk, .clock = {}});
 }
 
-NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& node_options) {
+NodeId World::add_node(std::string name, std::vector<std::string> hosts, Program program,
+                       const NodeOptions& node_options) {
   State& s = *state_;
   const NodeId id(static_cast<std::uint32_t>(s.nodes.size()));
   for (const auto& other : s.nodes) ENSURE(other->name() != name);
   Host& host = s.internet.add_host(id, std::move(name), std::move(hosts));
-  s.nodes.push_back(std::make_unique<Node>(s.kernel, s.stacks, s.ready, s.internet, host, node_options.disk, node_options.clock,
-                                           s.may_damage, std::move(program)));
+  s.nodes.push_back(std::make_unique<Node>(s.kernel, s.stacks, s.ready, s.internet, host,
+                                           node_options.disk, node_options.clock, s.may_damage,
+                                           std::move(program)));
   s.kernel.trace.name_node(s.nodes.back()->name());
   if (node_options.start) s.nodes.back()->start();
   return id;
@@ -139,30 +145,45 @@ NodeId World::node_named(std::string_view name) const {
   return no_node;
 }
 bool World::is_running(NodeId node) const { return state_->node(node).running(); }
-NodeId World::current_node() const { return state_->running == nullptr ? no_node : state_->running->id(); }
+NodeId World::current_node() const {
+  return state_->running == nullptr ? no_node : state_->running->id();
+}
 Env& World::env(NodeId node) { return state_->node(node).env(); }
-std::map<std::string, std::string>& World::secret_files(NodeId node) { return state_->node(node).secrets().files(); }
+std::map<std::string, std::string>& World::secret_files(NodeId node) {
+  return state_->node(node).secrets().files();
+}
 Time World::now() const { return state_->kernel.now; }
 const Options& World::options() const { return state_->kernel.options; }
-RandomSource World::random(std::string_view name) const { return state_->kernel.random.child("nemesis").child(name); }
+RandomSource World::random(std::string_view name) const {
+  return state_->kernel.random.child("nemesis").child(name);
+}
 RandomSource World::root_random() const { return state_->kernel.random; }
-void World::reseed(std::uint64_t seed) { state_->kernel.salt = hash_text(std::to_string(seed), state_->kernel.salt); }
+void World::reseed(std::uint64_t seed) {
+  state_->kernel.salt = hash_text(std::to_string(seed), state_->kernel.salt);
+}
 const FaultLog& World::faults() const { return state_->kernel.faults; }
 std::uint64_t World::hash() const { return state_->kernel.trace.hash(); }
 std::uint64_t World::event_count() const { return state_->kernel.trace.count(); }
-void World::on_event(std::function<void(const TraceEvent&)> listener) { state_->kernel.trace.on_event(std::move(listener)); }
+void World::on_event(std::function<void(const TraceEvent&)> listener) {
+  state_->kernel.trace.on_event(std::move(listener));
+}
 Tap& World::tap() { return state_->kernel.tap; }
 
-void World::on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener) {
+void World::on_points(const std::vector<const TracePoint*>& points,
+                      const std::function<void(const TraceEvent&)>& listener) {
   state_->kernel.trace.on_points(points, listener);
 }
-std::vector<std::string> World::last_events(std::size_t limit) const { return state_->kernel.trace.last(limit); }
+std::vector<std::string> World::last_events(std::size_t limit) const {
+  return state_->kernel.trace.last(limit);
+}
 void World::count_times_from(Time begin) { state_->kernel.trace.count_times_from(begin); }
 RunLog World::take_log() { return state_->kernel.trace.take(); }
 std::size_t World::open_connections() const { return state_->internet.connection_count(); }
 LinkOptions& World::link(NodeId from, NodeId to) { return state_->internet.link(from, to).options; }
 DiskOptions& World::disk(NodeId node) { return state_->node(node).disk().options(); }
-std::uint64_t World::disk_used_bytes(NodeId node) const { return state_->node(node).disk().used_bytes(); }
+std::uint64_t World::disk_used_bytes(NodeId node) const {
+  return state_->node(node).disk().used_bytes();
+}
 void World::set_damage_filter(DamageFilter filter) { state_->may_damage = std::move(filter); }
 
 }  // namespace faultline::sim

@@ -2,13 +2,14 @@
 // simulator's public interface.
 //
 //   sim::World world({.seed = 7});
-//   const sim::NodeId server = world.add_node("server", {"server.example"}, [](Env& env) { serve(env); });
-//   world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server, 500ms); });
-//   world.run_for(60s);
+//   const sim::NodeId server = world.add_node("server", {"server.example"}, [](Env& env) {
+//   serve(env); }); world.schedule(Time{} + 2s, [&] { world.crash(server); world.restart(server,
+//   500ms); }); world.run_for(60s);
 //
-// A node's code sees nothing but its Env. Everything that happens is decided by the seed; two worlds with equal options and calls
-// have equal hash(). Faults can be ordered at any time, also from a node's own code. If such a fault ends the node's process, it
-// waits until the process's fibers have run. docs/testing/simulator.md is the guide.
+// A node's code sees nothing but its Env. Everything that happens is decided by the seed; two
+// worlds with equal options and calls have equal hash(). Faults can be ordered at any time, also
+// from a node's own code. If such a fault ends the node's process, it waits until the process's
+// fibers have run. docs/testing/simulator.md is the guide.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +25,8 @@
 #include "sim/disk/disk_image.h"
 #include "sim/faults.h"
 #include "sim/network/hold.h"
-#include "sim/options.h"
 #include "sim/network/tap.h"
+#include "sim/options.h"
 #include "sim/trace_log.h"
 
 namespace faultline::sim {
@@ -58,7 +59,8 @@ class World {
   /// when they have ended. Names of nodes and hosts are unique. The node's name, not its id,
   /// selects its random streams.
   NodeId add_node(std::string name, std::vector<std::string> hosts, Program program);
-  NodeId add_node(std::string name, std::vector<std::string> hosts, Program program, const NodeOptions& options);
+  NodeId add_node(std::string name, std::vector<std::string> hosts, Program program,
+                  const NodeOptions& options);
   std::size_t node_count() const;
   const std::string& name_of(NodeId node) const;
   /// Returns no_node if no node has that name.
@@ -75,7 +77,8 @@ class World {
 
   // --- time ---
   Time now() const;
-  /// Runs everything that happens up to and including `end`. An exception that escapes a node's code is rethrown here.
+  /// Runs everything that happens up to and including `end`. An exception that escapes a node's
+  /// code is rethrown here.
   void run_until(Time end);
   void run_for(Duration duration) { run_until(after(now(), duration)); }
   /// Runs until there are no more events, or until `end`. Returns: whether the world is idle.
@@ -84,7 +87,8 @@ class World {
   void schedule(Time at, std::function<void()> callback);
 
   // --- processes and machines ---
-  /// Power loss: the process is gone, its peers get no message, and the disk keeps all durable data and some of the rest.
+  /// Power loss: the process is gone, its peers get no message, and the disk keeps all durable data
+  /// and some of the rest.
   void crash(NodeId node);
   /// Ends the process only: machine, kernel and page cache go on.
   void kill(NodeId node);
@@ -102,7 +106,8 @@ class World {
   DiskImage back_up(NodeId node) const;
   /// Replaces the node's disk with one that holds these files. Requires: the node is not running.
   void restore(NodeId node, const DiskImage& image);
-  /// From now on the node has the names `hosts` only, as after a change of DNS. Established connections stay.
+  /// From now on the node has the names `hosts` only, as after a change of DNS. Established
+  /// connections stay.
   void rename_hosts(NodeId node, std::vector<std::string> hosts);
 
   // --- network ---
@@ -113,7 +118,8 @@ class World {
                              Direction direction = Direction::both);
   /// Separates two sides, which can both still reach a bridge node. This is an alias for
   /// partition(left, right).
-  NetworkPartition partition_but_for_bridge(const std::vector<NodeId>& left, const std::vector<NodeId>& right) {
+  NetworkPartition partition_but_for_bridge(const std::vector<NodeId>& left,
+                                            const std::vector<NodeId>& right) {
     return partition(left, right);
   }
   void heal(NetworkPartition partition);
@@ -122,7 +128,8 @@ class World {
   /// Nothing passes from one node to the other until unclog().
   void clog(NodeId from, NodeId to);
   void unclog(NodeId from, NodeId to);
-  /// Clogs all traffic of the nodes, one after the other in random order within `over`, and then releases them in another order.
+  /// Clogs all traffic of the nodes, one after the other in random order within `over`, and then
+  /// releases them in another order.
   void swizzle(const std::vector<NodeId>& nodes, Duration over);
   /// The next request that fits the rule, or its response, does not arrive until release().
   Hold hold_next(HoldRule rule);
@@ -136,7 +143,8 @@ class World {
   /// Changes apply from now on.
   DiskOptions& disk(NodeId node);
   void fail_next_sync(NodeId node, std::string path);
-  /// The next sync of the directory `path` ("" is the root) fails; the disk is read-only from then on.
+  /// The next sync of the directory `path` ("" is the root) fails; the disk is read-only from then
+  /// on.
   void fail_next_sync_dir(NodeId node, std::string path);
   void fail_next_write(NodeId node, std::string path);
   void stall_disk(NodeId node, Duration duration);
@@ -163,7 +171,8 @@ class World {
   void on_event(std::function<void(const TraceEvent&)> listener);
   /// `listener` gets each event of these points (nullptr: all), of any level. It must not call the
   /// world, except for schedule().
-  void on_points(const std::vector<const TracePoint*>& points, const std::function<void(const TraceEvent&)>& listener);
+  void on_points(const std::vector<const TracePoint*>& points,
+                 const std::function<void(const TraceEvent&)>& listener);
   /// Changes apply from now on.
   Tap& tap();
   const Options& options() const;

@@ -70,12 +70,14 @@ void World::restore(NodeId node, const DiskImage& image) {
 }
 
 void World::rename_hosts(NodeId node, std::vector<std::string> hosts) {
-  state_->kernel.fault(FaultKind::rename_host, node, no_node, now(), hosts.empty() ? std::string() : hosts.front());
+  state_->kernel.fault(FaultKind::rename_host, node, no_node, now(),
+                       hosts.empty() ? std::string() : hosts.front());
   state_->node(node).host().disturbed = true;
   state_->internet.set_names(node, std::move(hosts));
 }
 
-NetworkPartition World::partition(const std::vector<NodeId>& first, const std::vector<NodeId>& second, Direction direction) {
+NetworkPartition World::partition(const std::vector<NodeId>& first,
+                                  const std::vector<NodeId>& second, Direction direction) {
   State::Partition partition;
   for (const NodeId from : first) {
     for (const NodeId to : second) {
@@ -90,10 +92,11 @@ NetworkPartition World::partition(const std::vector<NodeId>& first, const std::v
     for (const NodeId node : side) text += (text.empty() ? "" : ", ") + name_of(node);
     return text;
   };
-  const std::string detail = names(first) + (direction == Direction::both ? " <> " : " > ") + names(second);
+  const std::string detail =
+      names(first) + (direction == Direction::both ? " <> " : " > ") + names(second);
   const bool single = first.size() == 1 && second.size() == 1;
-  partition.fault =
-      state_->kernel.fault(FaultKind::partition, single ? first[0] : no_node, single ? second[0] : no_node, no_deadline, detail);
+  partition.fault = state_->kernel.fault(FaultKind::partition, single ? first[0] : no_node,
+                                         single ? second[0] : no_node, no_deadline, detail);
 
   partition.active = true;
   for (const auto& [from, to] : partition.blocked) state_->internet.block(from, to);
@@ -126,8 +129,9 @@ void World::clog(NodeId from, NodeId to) {
 }
 
 void World::unclog(NodeId from, NodeId to) {
-  const auto clog = std::find_if(state_->clogs.begin(), state_->clogs.end(),
-                                 [&](const State::Clog& c) { return c.from == from && c.to == to; });
+  const auto clog =
+      std::find_if(state_->clogs.begin(), state_->clogs.end(),
+                   [&](const State::Clog& c) { return c.from == from && c.to == to; });
   if (clog == state_->clogs.end()) return;
   state_->kernel.faults.finish(clog->fault, now());
   state_->clogs.erase(clog);
@@ -135,7 +139,8 @@ void World::unclog(NodeId from, NodeId to) {
 }
 
 void World::swizzle(const std::vector<NodeId>& nodes, Duration over) {
-  RandomStream random = state_->kernel.random.stream("swizzle at " + std::to_string(now().time_since_epoch().count()));
+  RandomStream random = state_->kernel.random.stream(
+      "swizzle at " + std::to_string(now().time_since_epoch().count()));
   const auto each_link = [this](NodeId node, auto&& act) {
     for (std::uint32_t other = 0; other < node_count(); ++other) {
       if (NodeId(other) == node) continue;
@@ -151,8 +156,9 @@ void World::swizzle(const std::vector<NodeId>& nodes, Duration over) {
       if (state_->times_healed != healed) return;
       each_link(node, [this](NodeId from, NodeId to) { clog(from, to); });
     });
-    schedule(after(now(), released),
-             [this, node, each_link] { each_link(node, [this](NodeId from, NodeId to) { unclog(from, to); }); });
+    schedule(after(now(), released), [this, node, each_link] {
+      each_link(node, [this](NodeId from, NodeId to) { unclog(from, to); });
+    });
   }
 }
 
@@ -163,9 +169,15 @@ void World::reset_connections(NodeId a, NodeId b) {
 
 void World::forget_connections(NodeId a, NodeId b) { state_->internet.forget_connections(a, b); }
 
-void World::fail_next_sync(NodeId node, std::string path) { state_->node(node).disk().fail_next_sync(std::move(path)); }
-void World::fail_next_sync_dir(NodeId node, std::string path) { state_->node(node).disk().fail_next_sync_dir(std::move(path)); }
-void World::fail_next_write(NodeId node, std::string path) { state_->node(node).disk().fail_next_write(std::move(path)); }
+void World::fail_next_sync(NodeId node, std::string path) {
+  state_->node(node).disk().fail_next_sync(std::move(path));
+}
+void World::fail_next_sync_dir(NodeId node, std::string path) {
+  state_->node(node).disk().fail_next_sync_dir(std::move(path));
+}
+void World::fail_next_write(NodeId node, std::string path) {
+  state_->node(node).disk().fail_next_write(std::move(path));
+}
 bool World::rot(NodeId node, std::string_view path) { return state_->node(node).disk().rot(path); }
 
 void World::stall_disk(NodeId node, Duration duration) {
@@ -174,12 +186,14 @@ void World::stall_disk(NodeId node, Duration duration) {
 }
 
 void World::set_read_only(NodeId node, bool read_only) {
-  if (read_only) state_->kernel.fault(FaultKind::metadata_error, node, no_node, no_deadline, "read-only");
+  if (read_only)
+    state_->kernel.fault(FaultKind::metadata_error, node, no_node, no_deadline, "read-only");
   state_->node(node).disk().set_read_only(read_only);
 }
 
 void World::step_wall_clock(NodeId node, Duration step) {
-  state_->kernel.fault(FaultKind::wall_step, node, no_node, now(), std::to_string(step.count()) + " ns");
+  state_->kernel.fault(FaultKind::wall_step, node, no_node, now(),
+                       std::to_string(step.count()) + " ns");
   state_->node(node).clock().step_wall(step);
 }
 

@@ -12,13 +12,15 @@
 
 namespace faultline::sim {
 
-/// The worlds of a thread share their stacks, so that a run does not have to map and touch them again.
+/// The worlds of a thread share their stacks, so that a run does not have to map and touch them
+/// again.
 FiberStackPool& stacks_of_thread();
 
 struct World::State {
   explicit State(const Options& options) : kernel(options), internet(kernel) {}
   ~State() {
-    // Processes end without a trace event. Connections and disks still exist then, for the destructors.
+    // Processes end without a trace event. Connections and disks still exist then, for the
+    // destructors.
     nodes.clear();
   }
 

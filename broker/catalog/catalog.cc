@@ -11,7 +11,8 @@ namespace faultline {
 namespace {
 
 template <class T, std::size_t N, std::size_t M>
-constexpr std::array<T, N + M> concatenated(const std::array<T, N>& first, const std::array<T, M>& second) {
+constexpr std::array<T, N + M> concatenated(const std::array<T, N>& first,
+                                            const std::array<T, M>& second) {
   std::array<T, N + M> both{};
   std::ranges::copy(second, std::ranges::copy(first, both.begin()).out);
   return both;

@@ -9,107 +9,148 @@
 namespace faultline::probes {
 
 inline constexpr Probe isr_grows{
-    .name = "isr_grows", .meaning = "a leader proposes to take a follower, its subject, into the ISR", .has_subject = true};
+    .name = "isr_grows",
+    .meaning = "a leader proposes to take a follower, its subject, into the ISR",
+    .has_subject = true};
 inline constexpr Probe isr_shrinks{
-    .name = "isr_shrinks", .meaning = "a leader proposes to take a follower, its subject, out of the ISR", .has_subject = true};
-inline constexpr Probe follower_read_failed{"follower_read_failed", "a leader cannot read what a follower asks for"};
-inline constexpr Probe isr_answer_overtaken{"isr_answer_overtaken", "metadata decide a proposal before its response arrives"};
-inline constexpr Probe isr_member_ineligible{"isr_member_ineligible", "the controller has refused a member of a proposed ISR"};
-inline constexpr Probe isr_proposal_repeated{"isr_proposal_repeated", "a leader sends a proposal again"};
-inline constexpr Probe fetch_answer_late{"fetch_answer_late", "a follower gets the response to a fetch of an earlier role"};
-inline constexpr Probe epoch_unknown_to_follower{"epoch_unknown_to_follower",
-                                                 "the leader responds with an epoch that the follower's log lacks"};
-inline constexpr Probe duplicate_recognised{"duplicate_recognised", "a leader recognises a retried batch"};
-inline constexpr Probe batch_deferred{"batch_deferred", "a batch has to wait for an earlier one of its producer"};
-inline constexpr Probe follower_cannot_write{"follower_cannot_write",
-                                             "a leader hears that a follower, the subject, cannot write"};
+    .name = "isr_shrinks",
+    .meaning = "a leader proposes to take a follower, its subject, out of the ISR",
+    .has_subject = true};
+inline constexpr Probe follower_read_failed{"follower_read_failed",
+                                            "a leader cannot read what a follower asks for"};
+inline constexpr Probe isr_answer_overtaken{
+    "isr_answer_overtaken", "metadata decide a proposal before its response arrives"};
+inline constexpr Probe isr_member_ineligible{
+    "isr_member_ineligible", "the controller has refused a member of a proposed ISR"};
+inline constexpr Probe isr_proposal_repeated{"isr_proposal_repeated",
+                                             "a leader sends a proposal again"};
+inline constexpr Probe fetch_answer_late{
+    "fetch_answer_late", "a follower gets the response to a fetch of an earlier role"};
+inline constexpr Probe epoch_unknown_to_follower{
+    "epoch_unknown_to_follower", "the leader responds with an epoch that the follower's log lacks"};
+inline constexpr Probe duplicate_recognised{"duplicate_recognised",
+                                            "a leader recognises a retried batch"};
+inline constexpr Probe batch_deferred{"batch_deferred",
+                                      "a batch has to wait for an earlier one of its producer"};
+inline constexpr Probe follower_cannot_write{
+    "follower_cannot_write", "a leader hears that a follower, the subject, cannot write"};
 inline constexpr Probe leader_begins{"leader_begins", "a replica begins to lead"};
 inline constexpr Probe follower_begins{
-    .name = "follower_begins", .meaning = "a replica begins to follow a leader, its subject", .has_subject = true};
+    .name = "follower_begins",
+    .meaning = "a replica begins to follow a leader, its subject",
+    .has_subject = true};
 inline constexpr Probe sync_failed{"sync_failed", "the sync of a segment has failed"};
-inline constexpr Probe log_truncated{"log_truncated", "a follower begins to cut records off its log"};
-inline constexpr Probe log_starts_over{"log_starts_over", "a follower begins to replace its whole log"};
-inline constexpr Probe producers_read_back{"producers_read_back",
-                                           "a truncation has to read the state of producers from the segments"};
+inline constexpr Probe log_truncated{"log_truncated",
+                                     "a follower begins to cut records off its log"};
+inline constexpr Probe log_starts_over{"log_starts_over",
+                                       "a follower begins to replace its whole log"};
+inline constexpr Probe producers_read_back{
+    "producers_read_back", "a truncation has to read the state of producers from the segments"};
 inline constexpr Probe damaged_log_repaired{
-    "damaged_log_repaired", "a segment was written anew with batches of another replica, and its log is not yet open"};
-inline constexpr Probe damaged_log_cut{"damaged_log_cut", "a damaged log is about to be cut at its first bad batch"};
-inline constexpr Probe log_start_raised{"log_start_raised",
-                                        "a log has saved a new start, and has not yet removed the segments below it"};
-inline constexpr Probe write_taken_back{"write_taken_back", "a log takes back batches for which the disk has no room"};
+    "damaged_log_repaired",
+    "a segment was written anew with batches of another replica, and its log is not yet open"};
+inline constexpr Probe damaged_log_cut{"damaged_log_cut",
+                                       "a damaged log is about to be cut at its first bad batch"};
+inline constexpr Probe log_start_raised{
+    "log_start_raised",
+    "a log has saved a new start, and has not yet removed the segments below it"};
+inline constexpr Probe write_taken_back{"write_taken_back",
+                                        "a log takes back batches for which the disk has no room"};
 inline constexpr Probe segment_begins{"segment_begins", "a batch is the first of its segment"};
-inline constexpr Probe member_joins{.name = "member_joins",
-                                    .meaning = "a client sends JoinGroup to a coordinator, its subject",
-                                    .on_client = true,
-                                    .has_subject = true};
-inline constexpr Probe member_syncs{.name = "member_syncs",
-                                    .meaning = "a client sends SyncGroup to a coordinator, its subject",
-                                    .on_client = true,
-                                    .has_subject = true};
-inline constexpr Probe member_heartbeats{.name = "member_heartbeats",
-                                         .meaning = "a client sends a heartbeat to a coordinator, its subject",
-                                         .on_client = true,
-                                         .has_subject = true};
-inline constexpr Probe member_leaves{.name = "member_leaves",
-                                     .meaning = "a client sends LeaveGroup to a coordinator, its subject",
-                                     .on_client = true,
-                                     .has_subject = true};
-inline constexpr Probe member_commits{.name = "member_commits",
-                                      .meaning = "a client sends OffsetCommit to a coordinator, its subject",
-                                      .on_client = true,
-                                      .has_subject = true};
-inline constexpr Probe member_fetches_offsets{.name = "member_fetches_offsets",
-                                              .meaning = "a client sends OffsetFetch to a coordinator, its subject",
-                                              .on_client = true,
-                                              .has_subject = true};
-inline constexpr Probe producer_inits{.name = "producer_inits",
-                                      .meaning = "a client sends InitProducerId to a coordinator, its subject",
-                                      .on_client = true,
-                                      .has_subject = true};
+inline constexpr Probe member_joins{
+    .name = "member_joins",
+    .meaning = "a client sends JoinGroup to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe member_syncs{
+    .name = "member_syncs",
+    .meaning = "a client sends SyncGroup to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe member_heartbeats{
+    .name = "member_heartbeats",
+    .meaning = "a client sends a heartbeat to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe member_leaves{
+    .name = "member_leaves",
+    .meaning = "a client sends LeaveGroup to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe member_commits{
+    .name = "member_commits",
+    .meaning = "a client sends OffsetCommit to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe member_fetches_offsets{
+    .name = "member_fetches_offsets",
+    .meaning = "a client sends OffsetFetch to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe producer_inits{
+    .name = "producer_inits",
+    .meaning = "a client sends InitProducerId to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
 inline constexpr Probe producer_adds{
     .name = "producer_adds",
     .meaning = "a client sends AddPartitionsToTxn or AddOffsetsToTxn to a coordinator, its subject",
     .on_client = true,
     .has_subject = true};
-inline constexpr Probe producer_sends_offsets{.name = "producer_sends_offsets",
-                                              .meaning = "a client sends TxnOffsetCommit to a coordinator, its subject",
-                                              .on_client = true,
-                                              .has_subject = true};
-inline constexpr Probe producer_ends{.name = "producer_ends",
-                                     .meaning = "a client sends EndTxn to a coordinator, its subject",
-                                     .on_client = true,
-                                     .has_subject = true};
+inline constexpr Probe producer_sends_offsets{
+    .name = "producer_sends_offsets",
+    .meaning = "a client sends TxnOffsetCommit to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
+inline constexpr Probe producer_ends{
+    .name = "producer_ends",
+    .meaning = "a client sends EndTxn to a coordinator, its subject",
+    .on_client = true,
+    .has_subject = true};
 inline constexpr Probe transaction_ended{
     .name = "transaction_ended",
     .meaning = "a client hears that its transaction is decided, while the markers are on their way",
     .on_client = true};
-inline constexpr Probe coordinator_loads{"coordinator_loads", "a broker begins to load a partition of an internal topic"};
-inline constexpr Probe controller_behind_leader{"controller_behind_leader",
-                                                "a controller is asked about an epoch that it does not know yet"};
-inline constexpr Probe old_incarnation_proposed{"old_incarnation_proposed",
-                                                "a proposed ISR names an incarnation that has been succeeded"};
+inline constexpr Probe coordinator_loads{
+    "coordinator_loads", "a broker begins to load a partition of an internal topic"};
+inline constexpr Probe controller_behind_leader{
+    "controller_behind_leader", "a controller is asked about an epoch that it does not know yet"};
+inline constexpr Probe old_incarnation_proposed{
+    "old_incarnation_proposed", "a proposed ISR names an incarnation that has been succeeded"};
 inline constexpr Probe elected_from_elr{
-    .name = "elected_from_elr", .meaning = "the controller elects a replica, its subject, from the ELR", .has_subject = true};
-inline constexpr Probe elected_uncleanly{"elected_uncleanly", "the controller elects a replica that may lack committed records"};
-inline constexpr Probe broker_fenced{
-    .name = "broker_fenced", .meaning = "the controller fences a broker, its subject", .has_subject = true};
-inline constexpr Probe broker_unfenced{
-    .name = "broker_unfenced", .meaning = "the controller lets a broker in, its subject", .has_subject = true};
-inline constexpr Probe broker_shuts_down{.name = "broker_shuts_down",
-                                         .meaning = "the controller takes the partitions from a broker that stops, its subject",
-                                         .has_subject = true};
-inline constexpr Probe broker_registers{.name = "broker_registers",
-                                        .meaning = "the controller registers a new incarnation of a broker, its subject",
-                                        .has_subject = true};
-inline constexpr Probe eligible_disk_lost{"eligible_disk_lost", "a member of an ISR or ELR comes back on another disk"};
-inline constexpr Probe open_transaction_fenced{"open_transaction_fenced",
-                                               "a new instance of a producer finds a transaction of the old one open"};
-inline constexpr Probe end_repeated{"end_repeated", "a coordinator is asked to end a transaction that has ended"};
-inline constexpr Probe transaction_timed_out{"transaction_timed_out",
-                                             "a coordinator aborts a transaction that has taken too long"};
-inline constexpr Probe decision_resumed{"decision_resumed", "a new coordinator finds a decision whose markers may be missing"};
-inline constexpr Probe static_return_amid_sync{"static_return_amid_sync",
-                                               "a static member restarts while its group waits for the leader's assignment"};
+    .name = "elected_from_elr",
+    .meaning = "the controller elects a replica, its subject, from the ELR",
+    .has_subject = true};
+inline constexpr Probe elected_uncleanly{
+    "elected_uncleanly", "the controller elects a replica that may lack committed records"};
+inline constexpr Probe broker_fenced{.name = "broker_fenced",
+                                     .meaning = "the controller fences a broker, its subject",
+                                     .has_subject = true};
+inline constexpr Probe broker_unfenced{.name = "broker_unfenced",
+                                       .meaning = "the controller lets a broker in, its subject",
+                                       .has_subject = true};
+inline constexpr Probe broker_shuts_down{
+    .name = "broker_shuts_down",
+    .meaning = "the controller takes the partitions from a broker that stops, its subject",
+    .has_subject = true};
+inline constexpr Probe broker_registers{
+    .name = "broker_registers",
+    .meaning = "the controller registers a new incarnation of a broker, its subject",
+    .has_subject = true};
+inline constexpr Probe eligible_disk_lost{"eligible_disk_lost",
+                                          "a member of an ISR or ELR comes back on another disk"};
+inline constexpr Probe open_transaction_fenced{
+    "open_transaction_fenced",
+    "a new instance of a producer finds a transaction of the old one open"};
+inline constexpr Probe end_repeated{"end_repeated",
+                                    "a coordinator is asked to end a transaction that has ended"};
+inline constexpr Probe transaction_timed_out{
+    "transaction_timed_out", "a coordinator aborts a transaction that has taken too long"};
+inline constexpr Probe decision_resumed{
+    "decision_resumed", "a new coordinator finds a decision whose markers may be missing"};
+inline constexpr Probe static_return_amid_sync{
+    "static_return_amid_sync",
+    "a static member restarts while its group waits for the leader's assignment"};
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_broker{&isr_grows,

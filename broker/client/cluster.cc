@@ -33,14 +33,16 @@ Cluster::Cluster(const Env& env, ClusterConfig config, std::string_view name)
 // ---- metadata ----
 
 bool Cluster::is_fresh(const TopicMetadata& topic) const {
-  return !topic.is_stale && topic.error == ErrorCode::none && clock_.now() < after(topic.fetched_at, config_.metadata_age_max);
+  return !topic.is_stale && topic.error == ErrorCode::none &&
+         clock_.now() < after(topic.fetched_at, config_.metadata_age_max);
 }
 
 std::optional<Leader> Cluster::known_leader(const TopicPartition& partition) const {
   const TopicMetadata* topic = metadata_.topic(partition.topic);
   if (topic == nullptr || !is_fresh(*topic)) return std::nullopt;
   const auto found = topic->partitions.find(partition.partition);
-  if (found == topic->partitions.end() || found->second.leader < 0 || !metadata_.brokers.contains(found->second.leader))
+  if (found == topic->partitions.end() || found->second.leader < 0 ||
+      !metadata_.brokers.contains(found->second.leader))
     return std::nullopt;
   return Leader{found->second.leader, found->second.leader_epoch, topic->id};
 }
@@ -52,8 +54,9 @@ ClientResult<Leader> Cluster::leader(const TopicPartition& partition, Time deadl
     TRY(refresh_if_needed(partition.topic, deadline));
     if (const std::optional<Leader> known = known_leader(partition)) return *known;
     const PartitionMetadata* found = metadata_.partition(partition);
-    return ClientError(found == nullptr ? ErrorCode::unknown_topic_or_partition : ErrorCode::leader_not_available,
-                       to_string(partition));
+    return ClientError(
+        found == nullptr ? ErrorCode::unknown_topic_or_partition : ErrorCode::leader_not_available,
+        to_string(partition));
   });
 }
 
@@ -61,7 +64,8 @@ ClientResult<std::int32_t> Cluster::partition_count(const std::string& topic, Ti
   return retrying(deadline, [&]() -> ClientResult<std::int32_t> {
     TRY(refresh_if_needed(topic, deadline));
     const TopicMetadata* found = metadata_.topic(topic);
-    if (found == nullptr || found->partitions.empty()) return ClientError(ErrorCode::unknown_topic_or_partition, topic);
+    if (found == nullptr || found->partitions.empty())
+      return ClientError(ErrorCode::unknown_topic_or_partition, topic);
     return static_cast<std::int32_t>(found->partitions.size());
   });
 }
@@ -90,7 +94,9 @@ ClientResult<> Cluster::refresh(Time deadline) {
   if (refreshes_ >= seen + 2) return {};
   // Request only the topics that are still in use. A request for a topic that was deleted long ago
   // could create the topic again.
-  std::erase_if(wanted_at_, [&](const auto& entry) { return after(entry.second, config_.metadata_age_max) < clock_.now(); });
+  std::erase_if(wanted_at_, [&](const auto& entry) {
+    return after(entry.second, config_.metadata_age_max) < clock_.now();
+  });
   protocol::MetadataRequest request;
   request.topics.emplace();
   for (const auto& [topic, when] : wanted_at_) request.topics->push_back({{}, topic});
@@ -101,22 +107,26 @@ ClientResult<> Cluster::refresh(Time deadline) {
   return {};
 }
 
-ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(const protocol::MetadataRequest& request, Time deadline) {
+ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(
+    const protocol::MetadataRequest& request, Time deadline) {
   // Ask the brokers in turn, because a broker that is cut off from its cluster always responds with
   // stale metadata.
   protocol::MetadataResponse response = TRY(call_next(informant_, request, {.deadline = deadline}));
-  if (response.brokers.empty()) return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
+  if (response.brokers.empty())
+    return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
   return response;
 }
 
-ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>> topics, Time deadline) {
+ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>> topics,
+                                         Time deadline) {
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;
   if (topics.has_value()) {
     request.topics.emplace();
     for (std::string& topic : *topics) request.topics->push_back({{}, std::move(topic)});
   }
-  const protocol::MetadataResponse response = TRY(retrying(deadline, [&] { return ask_metadata(request, deadline); }));
+  const protocol::MetadataResponse response =
+      TRY(retrying(deadline, [&] { return ask_metadata(request, deadline); }));
   Metadata fresh;
   fresh.merge(response, clock_.now());
   metadata_.brokers = fresh.brokers;
@@ -138,18 +148,22 @@ ClientResult<Endpoint> Cluster::endpoint_of(std::int32_t id) const {
   return found->second;
 }
 
-ClientResult<std::shared_ptr<Connection>> Cluster::connection(std::int32_t id, Lane lane, Time deadline) {
-  return connections_[{id, lane}].get({env_, tasks_, config_.connection, reconnect_}, [&] { return endpoint_of(id); }, deadline);
+ClientResult<std::shared_ptr<Connection>> Cluster::connection(std::int32_t id, Lane lane,
+                                                              Time deadline) {
+  return connections_[{id, lane}].get(
+      {env_, tasks_, config_.connection, reconnect_}, [&] { return endpoint_of(id); }, deadline);
 }
 
 std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoided) const {
   std::vector<std::int32_t> ids;
   for (const auto& [id, endpoint] : metadata_.brokers) ids.push_back(id);
-  for (std::size_t i = 0; i < config_.bootstrap.size(); ++i) ids.push_back(-1 - static_cast<std::int32_t>(i));
+  for (std::size_t i = 0; i < config_.bootstrap.size(); ++i)
+    ids.push_back(-1 - static_cast<std::int32_t>(i));
 
   if (config_.like_java) {
-    // The Java client has one connection to each broker and prefers those that are open. It goes back to the bootstrap list only
-    // when no broker is left. So it does not ask a broker that has just timed out, as this client would on another connection.
+    // The Java client has one connection to each broker and prefers those that are open. It goes
+    // back to the bootstrap list only when no broker is left. So it does not ask a broker that has
+    // just timed out, as this client would on another connection.
     std::vector<std::int32_t> unbroken = ids;
     std::erase_if(unbroken, [](std::int32_t id) { return id < 0; });
     for (const auto& [key, kept] : connections_) {
@@ -161,7 +175,8 @@ std::vector<std::int32_t> Cluster::candidates(std::optional<std::int32_t> avoide
   const auto found = avoided ? std::ranges::find(ids, *avoided) : ids.end();
   if (found == ids.end()) return ids;
   const Endpoint left_out = *endpoint_of(*avoided);
-  std::ranges::rotate(ids, found);  // Start with the brokers after the avoided broker, so that repeated calls try all brokers.
+  // Start with the brokers after the avoided broker, so that repeated calls try all brokers.
+  std::ranges::rotate(ids, found);
   std::vector<std::int32_t> others = ids;
   std::erase_if(others, [&](std::int32_t id) { return *endpoint_of(id) == left_out; });
   return others.empty() ? ids : others;
@@ -181,11 +196,14 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     const std::int32_t id = candidates[(start + i) % candidates.size()];
     const bool is_last = i + 1 == candidates.size();
-    const Time attempt_deadline = is_last ? deadline : std::min(deadline, after(clock_.now(), wait_with_others_max));
-    ClientResult<std::shared_ptr<Connection>> opened = connection(id, Lane::normal, attempt_deadline);
+    const Time attempt_deadline =
+        is_last ? deadline : std::min(deadline, after(clock_.now(), wait_with_others_max));
+    ClientResult<std::shared_ptr<Connection>> opened =
+        connection(id, Lane::normal, attempt_deadline);
     if (opened) return id;
     last = std::move(opened).error();
-    // Brokers that were not tried for lack of time have not failed, and need no pause before the next attempt.
+    // Brokers that were not tried for lack of time have not failed, and need no pause before the
+    // next attempt.
     // If one broker refuses the login, all brokers will.
     const bool is_refused = !last.is_transport() && !last.retriable();
     if (last.is_cancelled() || is_refused || clock_.now() >= deadline) break;
@@ -195,16 +213,19 @@ ClientResult<std::int32_t> Cluster::any_broker(Time deadline, std::optional<std:
 
 ClientResult<std::int32_t> Cluster::next_broker(std::optional<std::int32_t>& last, Time deadline) {
   const std::optional<std::int32_t> before = std::exchange(last, std::nullopt);
-  const Time attempt_deadline = before ? std::min(deadline, after(clock_.now(), wait_with_others_max)) : deadline;
+  const Time attempt_deadline =
+      before ? std::min(deadline, after(clock_.now(), wait_with_others_max)) : deadline;
   ClientResult<std::int32_t> next = any_broker(attempt_deadline, before);
-  if (!next && before && !next.error().is_cancelled()) next = any_broker(deadline);  // Allow the previous broker again, because the other brokers may be dead.
+  // Allow the previous broker again, because the other brokers may be dead.
+  if (!next && before && !next.error().is_cancelled()) next = any_broker(deadline);
   if (next) last = *next;
   return next;
 }
 
 ClientResult<std::int32_t> Cluster::controller(Time deadline) {
   const auto usable = [&] {
-    return metadata_.brokers.contains(metadata_.controller) && metadata_.controller != avoided_controller_;
+    return metadata_.brokers.contains(metadata_.controller) &&
+           metadata_.controller != avoided_controller_;
   };
   if (!usable()) TRY(refresh(deadline));
   if (usable()) return metadata_.controller;
@@ -213,7 +234,8 @@ ClientResult<std::int32_t> Cluster::controller(Time deadline) {
 
 void Cluster::note_throttle(std::int32_t id, std::int32_t throttle_time_ms) {
   if (throttle_time_ms <= 0) return;
-  const Time until = after(clock_.now(), std::min<Duration>(std::chrono::milliseconds(throttle_time_ms), throttle_max));
+  const Time until = after(
+      clock_.now(), std::min<Duration>(std::chrono::milliseconds(throttle_time_ms), throttle_max));
   for (const Lane lane : {Lane::normal, Lane::fetch}) connections_[{id, lane}].pause_until(until);
 }
 

@@ -1,4 +1,5 @@
-// Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that is needed.
+// Cluster: one client's view of the cluster: brokers, leaders, and a connection to each broker that
+// is needed.
 //
 // The producer, the consumer and the admin client each own a Cluster. It fetches metadata when a
 // needed topic is unknown, stale or old. Callers that arrive while a request is in flight share its
@@ -54,7 +55,9 @@ class Cluster {
   /// Call when a broker has contradicted the cached metadata of `topic`.
   void mark_stale(std::string_view topic);
   /// Records a broker's endpoint that came in a response other than Metadata.
-  void add_broker(std::int32_t id, Endpoint endpoint) { metadata_.brokers[id] = std::move(endpoint); }
+  void add_broker(std::int32_t id, Endpoint endpoint) {
+    metadata_.brokers[id] = std::move(endpoint);
+  }
 
   /// Fetches fresh metadata of `topics`, or of all topics if `topics` is absent. Does not create
   /// topics. Suspends.
@@ -63,9 +66,10 @@ class Cluster {
   /// Sends the request once to broker `id`. Errors: as Connection::call, and the errors of opening
   /// a connection (definite).
   template <class Request>
-  ClientResult<ResponseTo<Request>> call(std::int32_t id, const Request& request, const CallOptions& options,
-                                         Lane lane = Lane::normal) {
-    const std::shared_ptr<Connection> connection = TRY(this->connection(id, lane, options.deadline));
+  ClientResult<ResponseTo<Request>> call(std::int32_t id, const Request& request,
+                                         const CallOptions& options, Lane lane = Lane::normal) {
+    const std::shared_ptr<Connection> connection =
+        TRY(this->connection(id, lane, options.deadline));
     ClientResult<ResponseTo<Request>> response = connection->call(request, options);
     if constexpr (requires { response->throttle_time_ms; }) {
       if (response) note_throttle(id, response->throttle_time_ms);
@@ -81,15 +85,16 @@ class Cluster {
   /// Sends the request once to a broker other than `last`, if one can be reached. Sets `last` to
   /// the broker that was asked, so that repeated calls try all brokers.
   template <class Request>
-  ClientResult<ResponseTo<Request>> call_next(std::optional<std::int32_t>& last, const Request& request,
-                                              const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call_next(std::optional<std::int32_t>& last,
+                                              const Request& request, const CallOptions& options) {
     const std::int32_t id = TRY(next_broker(last, options.deadline));
     return call(id, request, options);
   }
   /// Sends the request once to the controller. If the controller is unknown or does not respond,
   /// uses any broker, since brokers forward such requests.
   template <class Request>
-  ClientResult<ResponseTo<Request>> call_controller(const Request& request, const CallOptions& options) {
+  ClientResult<ResponseTo<Request>> call_controller(const Request& request,
+                                                    const CallOptions& options) {
     const std::int32_t id = TRY(controller(options.deadline));
     ClientResult<ResponseTo<Request>> response = call(id, request, options);
     if (!response) avoid_controller();
@@ -102,7 +107,8 @@ class Cluster {
   }
   template <class Request>
   ClientResult<> send_only(std::int32_t id, const Request& request, const CallOptions& options) {
-    const std::shared_ptr<Connection> connection = TRY(this->connection(id, Lane::normal, options.deadline));
+    const std::shared_ptr<Connection> connection =
+        TRY(this->connection(id, Lane::normal, options.deadline));
     return connection->send_only(request, options);
   }
 
@@ -111,7 +117,9 @@ class Cluster {
   template <class Attempt>
   auto retrying(
       Time deadline, Attempt&& attempt,
-      bool (*passes)(const ClientError&) = [](const ClientError& error) { return error.retriable(); }) -> decltype(attempt()) {
+      bool (*passes)(const ClientError&) = [](const ClientError& error) {
+        return error.retriable();
+      }) -> decltype(attempt()) {
     bool maybe_done = false;
     for (std::uint32_t failures = 1;; ++failures) {
       auto result = attempt();
@@ -120,7 +128,8 @@ class Cluster {
       if (!error.definite) maybe_done = true;
       const Time again = after(clock_.now(), retry_.delay(failures));
       if (!passes(error) || again >= deadline) return std::move(error).indefinite_if(maybe_done);
-      if (Result<> slept = sleep_until(again); !slept) return ClientError(slept.error()).indefinite_if(maybe_done);
+      if (Result<> slept = sleep_until(again); !slept)
+        return ClientError(slept.error()).indefinite_if(maybe_done);
     }
   }
 
@@ -132,10 +141,12 @@ class Cluster {
   ClientResult<Endpoint> endpoint_of(std::int32_t id) const;
   std::vector<std::int32_t> candidates(std::optional<std::int32_t> avoided) const;
   /// Any broker but `avoided`, if there is another one.
-  ClientResult<std::int32_t> any_broker(Time deadline, std::optional<std::int32_t> avoided = std::nullopt);
+  ClientResult<std::int32_t> any_broker(Time deadline,
+                                        std::optional<std::int32_t> avoided = std::nullopt);
   ClientResult<std::int32_t> next_broker(std::optional<std::int32_t>& last, Time deadline);
   ClientResult<std::int32_t> controller(Time deadline);
-  ClientResult<protocol::MetadataResponse> ask_metadata(const protocol::MetadataRequest& request, Time deadline);
+  ClientResult<protocol::MetadataResponse> ask_metadata(const protocol::MetadataRequest& request,
+                                                        Time deadline);
   ClientResult<> refresh(Time deadline);
   ClientResult<> refresh_if_needed(const std::string& topic, Time deadline);
   bool is_fresh(const TopicMetadata& topic) const;
@@ -147,13 +158,16 @@ class Cluster {
   const ClusterConfig config_;
   // Volatile.
   Metadata metadata_;
-  std::map<std::string, Time> wanted_at_;  // The topics in use, each with the time when its metadata was last requested.
+  /// The topics in use, each with the time when its metadata was last requested.
+  std::map<std::string, Time> wanted_at_;
   std::uint64_t refreshes_ = 0;
   Mutex refreshing_;
-  std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;  // The connections by broker id and lane. Entry i of the bootstrap list has the id -1 - i.
+  /// The connections by broker id and lane. Entry i of the bootstrap list has the id -1 - i.
+  std::map<std::pair<std::int32_t, Lane>, KeptConnection> connections_;
   std::uint32_t next_candidate_ = 0;
   std::optional<std::int32_t> informant_;  // The broker that was last asked for metadata.
-  std::optional<std::int32_t> avoided_controller_;  // A controller that the client avoids until a different controller is reported.
+  /// A controller that the client avoids until a different controller is reported.
+  std::optional<std::int32_t> avoided_controller_;
   Backoff retry_;
   Backoff reconnect_;
   TaskGroup tasks_;  // The fibers of all connections.

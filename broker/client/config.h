@@ -20,14 +20,17 @@ namespace faultline::client {
 struct ClientSecurity;
 
 struct ConnectionConfig {
-  std::string client_id = "faultline";         // client.id
-  Duration request_timeout{30s};               // request.timeout.ms
-  Duration setup_timeout{10s};                 // socket.connection.setup.timeout.ms
-  std::size_t response_bytes_max = 128 << 20;  // A response that claims a larger size is invalid, because brokers send at most 55 MiB plus one batch.
+  std::string client_id = "faultline";  // client.id
+  Duration request_timeout{30s};        // request.timeout.ms
+  Duration setup_timeout{10s};          // socket.connection.setup.timeout.ms
+  /// A response that claims a larger size is invalid, because brokers send at most 55 MiB plus one
+  /// batch.
+  std::size_t response_bytes_max = 128 << 20;
   /// The highest version to use for each API key, as with librdkafka's broker.version.fallback.
   /// APIs that are not listed have no limit.
   std::map<std::int16_t, std::int16_t> versions_max = {};
-  std::shared_ptr<const ClientSecurity> security = {};  // If this is null, the connection uses plain text and does not log in.
+  /// If this is null, the connection uses plain text and does not log in.
+  std::shared_ptr<const ClientSecurity> security = {};
   /// Set only on a cluster node. Returns the node's history for its request headers. It returns the
   /// same slice until the history changes.
   std::function<Slice()> history = {};

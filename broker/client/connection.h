@@ -6,10 +6,13 @@
 // another fiber reads. Both run in the caller's task group and share the connection's state with
 // the handle, so that no destructor here has to wait for them.
 //
-//   deadline         of a call: the call fails, the connection stays, and a late response is dropped
-//   request_timeout  no response for so long: the connection is closed, as Kafka's own client does. A missing response also
-//                    delays all later ones, and a half-open connection can only be found in this way
-//   broken           every call in flight fails; the error is definite for those of which no byte was written
+//   deadline         of a call: the call fails, the connection stays, and a late response is
+//                    dropped
+//   request_timeout  no response for so long: the connection is closed, as Kafka's own client does.
+//                    A missing response also delays all later ones, and a half-open connection can
+//                    only be found in this way
+//   broken           every call in flight fails; the error is definite for those of which no byte
+//                    was written
 #pragma once
 
 #include <cstdint>
@@ -31,8 +34,10 @@ inline constexpr protocol::Version highest_version = protocol::never;
 
 struct CallOptions {
   Time deadline = no_deadline;
-  protocol::Version version_max = highest_version;  // The highest version that can carry the message.
-  Duration broker_may_wait{};  // The time for which the request allows the broker to delay its response.
+  /// The highest version that can carry the message.
+  protocol::Version version_max = highest_version;
+  /// The time for which the request allows the broker to delay its response.
+  Duration broker_may_wait{};
 };
 
 /// Opens the stream of a connection instead of Network::connect. Brokers use this hook to
@@ -44,18 +49,21 @@ class Connection {
   /// Connects, negotiates API versions and logs in. `group` must be cancelled before `env` is
   /// destroyed.
   ///
-  /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense); timed_out; cancelled;
-  /// SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE.
-  static ClientResult<std::unique_ptr<Connection>> open(const Env& env, TaskGroup& group, const Endpoint& broker,
-                                                        const ConnectionConfig& config, Time deadline,
+  /// Suspends. Errors: as Network::connect; unsupported (the broker's ApiVersions makes no sense);
+  /// timed_out; cancelled; SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM,
+  /// ILLEGAL_SASL_STATE.
+  static ClientResult<std::unique_ptr<Connection>> open(const Env& env, TaskGroup& group,
+                                                        const Endpoint& broker,
+                                                        const ConnectionConfig& config,
+                                                        Time deadline,
                                                         const OpenStream& open_stream = {});
   /// Breaks the connection; calls in flight fail with `closed`.
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Sends `request` in the highest common version and returns the response. The broker's error codes are in the
-  /// response. Suspends.
+  /// Sends `request` in the highest common version and returns the response. The broker's error
+  /// codes are in the response. Suspends.
   ///
   /// Errors: unsupported (no common version; definite); timed_out, cancelled, connection_reset,
   /// closed, malformed, ... Each of these errors says whether the request may have reached the
@@ -63,7 +71,8 @@ class Connection {
   template <class Request>
   ClientResult<ResponseTo<Request>> call(const Request& request, const CallOptions& options) {
     const protocol::Version version = TRY(version_of(Request::api_key, options.version_max));
-    const Slice body = TRY(call(Request::api_key, version, codec::wire_type<Request>(), &request, options));
+    const Slice body =
+        TRY(call(Request::api_key, version, codec::wire_type<Request>(), &request, options));
     Result<ResponseTo<Request>> response = protocol::decode<ResponseTo<Request>>(body, version);
     if (!response) return not_understood(Request::api_key, response.error());
     return *std::move(response);
@@ -71,7 +80,8 @@ class Connection {
 
   /// Like call() above, but sends a request of `type` in exactly this version. Returns: the body of
   /// the response.
-  ClientResult<Slice> call(protocol::ApiKey key, protocol::Version version, const codec::WireType& type, const void* request,
+  ClientResult<Slice> call(protocol::ApiKey key, protocol::Version version,
+                           const codec::WireType& type, const void* request,
                            const CallOptions& options);
 
   /// Sends a request that has no response (Produce with acks=0). Suspends until the request is
@@ -86,7 +96,8 @@ class Connection {
   }
 
   /// Returns the version that call() would use. Errors: unsupported.
-  ClientResult<protocol::Version> version_of(protocol::ApiKey key, protocol::Version version_max = highest_version) const;
+  ClientResult<protocol::Version> version_of(protocol::ApiKey key,
+                                             protocol::Version version_max = highest_version) const;
 
   /// Returns false after any failure. The caller must then open a new connection.
   bool usable() const;
@@ -108,12 +119,14 @@ class Connection {
   ClientResult<> log_in(Time deadline);
   ClientResult<> renew_login(Time deadline);
   ClientResult<protocol::Version> try_version(protocol::Version version, Time deadline);
-  ClientResult<Slice> exchange(const Sent& sent, std::vector<Slice> frame, const CallOptions& options);
+  ClientResult<Slice> exchange(const Sent& sent, std::vector<Slice> frame,
+                               const CallOptions& options);
   ClientError not_understood(protocol::ApiKey key, const Error& error);
   std::int32_t next_correlation_id();
   const std::string& client_id() const;
 
-  std::shared_ptr<Core> core_;  // The state shared with the two fibers, which may briefly outlive this object.
+  /// The state shared with the two fibers, which may briefly outlive this object.
+  std::shared_ptr<Core> core_;
 };
 
 }  // namespace faultline::client

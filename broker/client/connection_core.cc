@@ -20,8 +20,9 @@ constexpr std::size_t pieces_per_write = 64;
 void Connection::Core::fail(const Error& error) {
   if (broken.has_value()) return;
   broken = error;
-  trace.emit(broken_point,
-             {{"broker", to_string(stream->peer())}, {"error", to_string(error.code)}, {"in_flight", in_flight.size()}});
+  trace.emit(broken_point, {{"broker", to_string(stream->peer())},
+                            {"error", to_string(error.code)},
+                            {"in_flight", in_flight.size()}});
 
   // Requests with acks=0 may still be on their way, and a reset would discard them.
   const bool only_leaves = error == Errc::cancelled && in_flight.empty() && queued.empty();
@@ -54,10 +55,11 @@ Result<> Connection::Core::deliver(const Slice& frame) {
   if (in_flight.empty()) return Error(Errc::malformed, "a response without a request");
   const InFlight oldest = in_flight.front();
   protocol::Reader reader(frame);
-  const std::int32_t correlation_id = TRY(protocol::decode_response_header(reader, oldest.sent.key, oldest.sent.version));
+  const std::int32_t correlation_id =
+      TRY(protocol::decode_response_header(reader, oldest.sent.key, oldest.sent.version));
   if (correlation_id != oldest.sent.correlation_id) {
-    return Error(Errc::malformed,
-                 fmt::format("a response to request {}, expected one to {}", correlation_id, oldest.sent.correlation_id));
+    return Error(Errc::malformed, fmt::format("a response to request {}, expected one to {}",
+                                              correlation_id, oldest.sent.correlation_id));
   }
   in_flight.pop_front();
   if (oldest.call != nullptr) {
@@ -70,13 +72,16 @@ Result<> Connection::Core::deliver(const Slice& frame) {
 void Connection::Core::write_loop() {
   std::vector<Slice> pieces;
   for (;;) {
-    if (Result<> woken = queued_changed.wait_until([this] { return broken.has_value() || !queued.empty(); }); !woken) {
+    if (Result<> woken =
+            queued_changed.wait_until([this] { return broken.has_value() || !queued.empty(); });
+        !woken) {
       return fail(woken.error());
     }
     if (broken.has_value()) return;
 
     pieces.clear();
-    while (!queued.empty() && (pieces.empty() || pieces.size() + queued.front().frame.size() <= pieces_per_write)) {
+    while (!queued.empty() &&
+           (pieces.empty() || pieces.size() + queued.front().frame.size() <= pieces_per_write)) {
       Queued& next = queued.front();
       next.call->was_written = true;
       std::ranges::move(next.frame, std::back_inserter(pieces));
@@ -88,7 +93,8 @@ void Connection::Core::write_loop() {
       queued.pop_front();
     }
 
-    if (Result<> written = write_all(*stream, pieces, no_deadline); !written) return fail(written.error());
+    if (Result<> written = write_all(*stream, pieces, no_deadline); !written)
+      return fail(written.error());
     for (Call* call : unanswered) {
       call->response = Slice();
       call->done.set();

@@ -34,8 +34,13 @@ struct Connection::Core {
     Time expires;
   };
 
-  Core(const Env& own_env, std::unique_ptr<Stream> connected, const ConnectionConfig& connection_config)
-      : env(own_env), clock(env.clock), trace(env.trace), config(connection_config), stream(std::move(connected)) {}
+  Core(const Env& own_env, std::unique_ptr<Stream> connected,
+       const ConnectionConfig& connection_config)
+      : env(own_env),
+        clock(env.clock),
+        trace(env.trace),
+        config(connection_config),
+        stream(std::move(connected)) {}
 
   /// Ends the connection: every call fails and both fibers end. Only the first error is kept.
   void fail(const Error& error);
@@ -54,7 +59,8 @@ struct Connection::Core {
   const ConnectionConfig config;
   const std::unique_ptr<Stream> stream;
   // Constant after version negotiation.
-  std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;  // The version range that both sides support, indexed by API key.
+  /// The version range that both sides support, indexed by API key.
+  std::vector<std::optional<std::pair<protocol::Version, protocol::Version>>> common_versions;
   // Volatile.
   std::optional<Error> broken;
   std::deque<Queued> queued;
@@ -63,10 +69,12 @@ struct Connection::Core {
   std::vector<Call*> unanswered;
   Condition queued_changed;
   std::int32_t last_correlation_id = 0;
-  Slice shown_history;  // The last ConnectionConfig::history that the broker has certainly received.
+  /// The last ConnectionConfig::history that the broker has certainly received.
+  Slice shown_history;
   Time renewal_due = no_deadline;  // The time when the login must be renewed.
   Mutex renewing;
-  std::int32_t calls_before_renewal = 0;  // The number of calls that are waiting for the renewal or performing it.
+  /// The number of calls that are waiting for the renewal or performing it.
+  std::int32_t calls_before_renewal = 0;
 };
 
 }  // namespace faultline::client

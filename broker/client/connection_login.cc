@@ -20,12 +20,16 @@ namespace {
 /// Sends a token and returns the broker's token.
 using SendToken = std::function<ClientResult<std::string>(std::string_view token)>;
 
-ClientError login_failed(std::string why) { return ClientError(protocol::ErrorCode::sasl_authentication_failed, std::move(why)); }
+ClientError login_failed(std::string why) {
+  return ClientError(protocol::ErrorCode::sasl_authentication_failed, std::move(why));
+}
 
-ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security, const SendToken& send) {
+ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security,
+                               const SendToken& send) {
   const auto salted = [&](std::string_view salt, std::int32_t iterations) {
     if (security.salted.salt != salt || security.salted.iterations != iterations)
-      security.salted = {std::string(salt), iterations, salt_password(security.mechanism, security.password, salt, iterations)};
+      security.salted = {std::string(salt), iterations,
+                         salt_password(security.mechanism, security.password, salt, iterations)};
     return security.salted.bytes;
   };
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
@@ -38,19 +42,25 @@ ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security, c
   return {};
 }
 
-Result<std::string> get_bearer_token(const Env& env, const ClientSecurity& security, Time deadline) {
+Result<std::string> get_bearer_token(const Env& env, const ClientSecurity& security,
+                                     Time deadline) {
   if (security.token_url.starts_with("file:")) {
     const std::string file = TRY(web::read_url(env, security.token_url, deadline));
     return std::string(without_blanks(std::string_view(file).substr(0, file.find('\n'))));
   }
-  web::Form form{"Basic " + sasl::to_base64(security.user + ":" + security.password), "grant_type=client_credentials"};
-  if (!security.token_scope.empty()) form.fields += "&scope=" + web::form_encoded(security.token_scope);
+  web::Form form{"Basic " + sasl::to_base64(security.user + ":" + security.password),
+                 "grant_type=client_credentials"};
+  if (!security.token_scope.empty())
+    form.fields += "&scope=" + web::form_encoded(security.token_scope);
   return sasl::access_token_of(TRY(web::read_url(env, security.token_url, deadline, &form)));
 }
 
-ClientResult<> log_in_by_token(const Env& env, const ClientSecurity& security, const SendToken& send, Time deadline) {
+ClientResult<> log_in_by_token(const Env& env, const ClientSecurity& security,
+                               const SendToken& send, Time deadline) {
   const Result<std::string> token = get_bearer_token(env, security, deadline);
-  if (!token) return Error(token.error().code, "no token from " + security.token_url + ": " + token.error().detail);
+  if (!token)
+    return Error(token.error().code,
+                 "no token from " + security.token_url + ": " + token.error().detail);
   const std::string status = TRY(send(sasl::bearer_token(*token)));
   if (status.empty()) return {};
   TRY(send("\1"));  // The broker waits for this byte before it refuses the login.
@@ -64,24 +74,30 @@ ClientResult<> Connection::log_in(Time deadline) {
   const std::string mechanism(to_string(security.mechanism));
   const auto chosen = TRY(call(protocol::SaslHandshakeRequest{mechanism}, {.deadline = deadline}));
   if (chosen.error_code == protocol::ErrorCode::unsupported_sasl_mechanism)
-    return ClientError(chosen.error_code,
-                       fmt::format("the listener has {}, not {}", fmt::join(chosen.mechanisms, ", "), mechanism));
-  if (chosen.error_code != protocol::ErrorCode::none) return ClientError(chosen.error_code, "the listener expects no SASL login");
+    return ClientError(
+        chosen.error_code,
+        fmt::format("the listener has {}, not {}", fmt::join(chosen.mechanisms, ", "), mechanism));
+  if (chosen.error_code != protocol::ErrorCode::none)
+    return ClientError(chosen.error_code, "the listener expects no SASL login");
 
   const SendToken send = [&](std::string_view token) -> ClientResult<std::string> {
     const Time sent = core_->clock.now();
-    const auto response = TRY(call(protocol::SaslAuthenticateRequest{Blob(token.begin(), token.end())}, {.deadline = deadline}));
+    const auto response =
+        TRY(call(protocol::SaslAuthenticateRequest{Blob(token.begin(), token.end())},
+                 {.deadline = deadline}));
     if (response.error_code != protocol::ErrorCode::none)
       return ClientError(response.error_code, response.error_message.value_or(""));
     // Like the Java client, this client renews the login when 85% of its lifetime has passed.
     constexpr std::int64_t lifetime_ms_max = std::int64_t{1} << 40;
     if (response.session_lifetime_ms > 0)
-      core_->renewal_due = after(sent, 850us * std::min(response.session_lifetime_ms, lifetime_ms_max));
+      core_->renewal_due =
+          after(sent, 850us * std::min(response.session_lifetime_ms, lifetime_ms_max));
     return std::string(as_text(response.auth_bytes));
   };
 
   if (is_scram(security.mechanism)) return log_in_by_scram(core_->env, security, send);
-  if (security.mechanism == sasl::Mechanism::oauthbearer) return log_in_by_token(core_->env, security, send, deadline);
+  if (security.mechanism == sasl::Mechanism::oauthbearer)
+    return log_in_by_token(core_->env, security, send, deadline);
   TRY(send(sasl::plain_token(security.user, security.password)));
   return {};
 }

@@ -18,8 +18,10 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   request.key_type = static_cast<std::int8_t>(kind_);
   request.coordinator_keys = {key_};
 
-  // The client asks the brokers in turn: a broker that is cut off from its cluster names the old coordinator for ever.
-  ClientResult<protocol::FindCoordinatorResponse> response = cluster_.call_next(informant_, request, {.deadline = deadline});
+  // The client asks the brokers in turn: a broker that is cut off from its cluster names the old
+  // coordinator for ever.
+  ClientResult<protocol::FindCoordinatorResponse> response =
+      cluster_.call_next(informant_, request, {.deadline = deadline});
   if (!response) {
     ClientError error = std::move(response).error();
     error.definite = true;
@@ -27,7 +29,8 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   }
 
   const auto take = [this](const auto& found) -> ClientResult<std::int32_t> {
-    if (found.error_code != ErrorCode::none) return ClientError(found.error_code, "FindCoordinator for " + key_);
+    if (found.error_code != ErrorCode::none)
+      return ClientError(found.error_code, "FindCoordinator for " + key_);
     if (std::cmp_less(found.node_id, 0) || found.port <= 0 || found.port > UINT16_MAX) {
       return Error(Errc::malformed, "FindCoordinator names no broker");
     }
@@ -61,8 +64,9 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
   // A coordinator also returns these errors after it has appended records that it could not commit.
   // The next coordinator may have those records.
-  const bool moved =
-      code == ErrorCode::not_coordinator || code == ErrorCode::coordinator_not_available || code == ErrorCode::request_timed_out;
+  const bool moved = code == ErrorCode::not_coordinator ||
+                     code == ErrorCode::coordinator_not_available ||
+                     code == ErrorCode::request_timed_out;
   if (moved) broker_.reset();
   return ClientError(code, fmt::format("{} for {}", protocol::to_string(api), key_))
       .indefinite_if(moved || code == ErrorCode::unknown_server_error);

@@ -1,8 +1,9 @@
 // Coordinator is a client's view of the broker that manages one consumer group or one transactional
 // id.
 //
-// The coordinator is the leader of a partition of an internal topic, and moves when that leadership does. This class finds it
-// (FindCoordinator), remembers it, and forgets it when it cannot be reached or says that it is not the coordinator any more.
+// The coordinator is the leader of a partition of an internal topic, and moves when that leadership
+// does. This class finds it (FindCoordinator), remembers it, and forgets it when it cannot be
+// reached or says that it is not the coordinator any more.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +21,8 @@ enum class CoordinatorKind : std::int8_t { group = 0, transaction = 1 };
 
 /// Converts a timeout to milliseconds, as requests state it.
 inline std::int32_t wire_milliseconds(Duration time) {
-  return static_cast<std::int32_t>(std::min<std::int64_t>(std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
+  return static_cast<std::int32_t>(std::min<std::int64_t>(
+      std::chrono::ceil<std::chrono::milliseconds>(time).count(), INT32_MAX));
 }
 
 /// Returns the error of a response that has a single error code for the whole request.
@@ -47,7 +49,8 @@ struct FirstPartitionError {
 class Coordinator {
  public:
   /// `key` is the group id or the transactional id. Requires: `cluster` outlives this.
-  Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key) : cluster_(cluster), kind_(kind), key_(std::move(key)) {}
+  Coordinator(Cluster& cluster, CoordinatorKind kind, std::string key)
+      : cluster_(cluster), kind_(kind), key_(std::move(key)) {}
 
   const std::string& key() const { return key_; }
   bool is_known() const { return broker_.has_value(); }
@@ -59,7 +62,8 @@ class Coordinator {
   /// except NONE becomes the error of the call. Suspends.
   /// Errors: indefinite if the coordinator may have written the request's records before it failed.
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<ResponseTo<Request>> call(const Request& request, CallOptions options, ErrorOf error_of = {}) {
+  ClientResult<ResponseTo<Request>> call(const Request& request, CallOptions options,
+                                         ErrorOf error_of = {}) {
     // This client keeps offsets by the names of their topics.
     if constexpr (requires { Request::last_version_by_name; })
       options.version_max = std::min(options.version_max, Request::last_version_by_name);
@@ -80,7 +84,8 @@ class Coordinator {
 
   /// Like call(), but retries after transient errors until the deadline in `options`.
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<ResponseTo<Request>> ask(const Request& request, const CallOptions& options, ErrorOf error_of = {}) {
+  ClientResult<ResponseTo<Request>> ask(const Request& request, const CallOptions& options,
+                                        ErrorOf error_of = {}) {
     return cluster_.retrying(options.deadline, [&] { return call(request, options, error_of); });
   }
 

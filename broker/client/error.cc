@@ -108,7 +108,8 @@ bool ClientError::wants_metadata() const {
 }
 
 std::string to_string(const ClientError& error) {
-  std::string text = error.is_transport() ? to_string(error.transport) : std::string(protocol::to_string(error.code));
+  std::string text = error.is_transport() ? to_string(error.transport)
+                                          : std::string(protocol::to_string(error.code));
   if (!error.detail.empty()) text += ": " + error.detail;
   if (!error.definite) text += " (outcome unknown)";
   return text;

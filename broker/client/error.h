@@ -1,5 +1,5 @@
-// ClientError: the error of an operation: the broker's code, or why there was no usable response, and whether the operation may
-// have taken effect all the same.
+// ClientError: the error of an operation: the broker's code, or why there was no usable response,
+// and whether the operation may have taken effect all the same.
 //
 // History checkers need `definite`. A request without a response may have been carried out, or may
 // be carried out later. The same is true for a refused request, if an earlier attempt of the same
@@ -17,16 +17,22 @@
 namespace faultline::client {
 
 struct ClientError {
-  protocol::ErrorCode code = protocol::ErrorCode::none;  // The broker's error code, or `none` if the broker sent no code.
-  Error transport;  // The reason why no usable response arrived, or Errc::none if a response arrived.
-  std::string detail;  // Human-readable context, such as the topic, the setting or the broker's own message.
+  /// The broker's error code, or `none` if the broker sent no code.
+  protocol::ErrorCode code = protocol::ErrorCode::none;
+  /// The reason why no usable response arrived, or Errc::none if a response arrived.
+  Error transport;
+  /// Human-readable context, such as the topic, the setting or the broker's own message.
+  std::string detail;
   bool definite = true;  // Whether it is certain that no attempt of the operation took effect.
 
   ClientError() = default;
   /// Wraps an error that occurred before anything was sent, such as bad arguments, no memory or no
   /// connection.
-  ClientError(Error error) : transport(std::move(error)) {}  // NOLINT(google-explicit-constructor): lets TRY pass errors on
-  ClientError(protocol::ErrorCode error_code, std::string error_detail) : code(error_code), detail(std::move(error_detail)) {}
+  ClientError(Error error)
+      : transport(std::move(error)) {
+  }  // NOLINT(google-explicit-constructor): lets TRY pass errors on
+  ClientError(protocol::ErrorCode error_code, std::string error_detail)
+      : code(error_code), detail(std::move(error_detail)) {}
 
   /// Returns the same error. If `maybe` is true, marks it as indefinite: the operation may have
   /// taken effect.

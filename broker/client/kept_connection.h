@@ -29,15 +29,18 @@ class KeptConnection {
 
   /// Returns the open connection, or opens one to the broker's current address, `endpoint()`.
   /// Suspends, unless a connection is open.
-  /// Errors: those of `endpoint` and of Connection::open; timed_out (the pause after the last failure is not over).
+  /// Errors: those of `endpoint` and of Connection::open; timed_out (the pause after the last
+  /// failure is not over).
   template <class EndpointOf>
-  ClientResult<std::shared_ptr<Connection>> get(const Shared& shared, EndpointOf&& endpoint_of, Time deadline) {
+  ClientResult<std::shared_ptr<Connection>> get(const Shared& shared, EndpointOf&& endpoint_of,
+                                                Time deadline) {
     Clock& clock = shared.env.clock;
     if (is_good(TRY(endpoint_of())) && not_before_ <= clock.now()) return connection_;
     const Mutex::Guard guard = TRY(opening_.lock(deadline));
     if (not_before_ > clock.now()) {
       TRY(sleep_until(std::min(not_before_, deadline)));
-      if (not_before_ > clock.now()) return Error(Errc::timed_out, "waiting to connect again to " + to_string(endpoint_));
+      if (not_before_ > clock.now())
+        return Error(Errc::timed_out, "waiting to connect again to " + to_string(endpoint_));
     }
     const Endpoint endpoint = TRY(endpoint_of());
     if (!is_good(endpoint)) TRY(open(shared, endpoint, deadline));
@@ -57,7 +60,8 @@ class KeptConnection {
   bool is_good(const Endpoint& endpoint) const { return usable() && endpoint_ == endpoint; }
   ClientResult<> open(const Shared& shared, const Endpoint& endpoint, Time deadline);
 
-  std::shared_ptr<Connection> connection_;  // Calls in flight share the connection, and keep it alive when it is replaced.
+  /// Calls in flight share the connection, and keep it alive when it is replaced.
+  std::shared_ptr<Connection> connection_;
   Endpoint endpoint_;  // The address to which the connection was opened.
   Mutex opening_;
   std::uint32_t failures_ = 0;  // The number of failures since the last success.

@@ -4,10 +4,12 @@ namespace faultline::client {
 namespace {
 
 PartitionMetadata partition_of(const protocol::MetadataResponse::Topic::Partition& said) {
-  return {said.leader_id, said.leader_epoch, said.replica_nodes, said.isr_nodes, said.offline_replicas, said.error_code};
+  return {said.leader_id, said.leader_epoch,     said.replica_nodes,
+          said.isr_nodes, said.offline_replicas, said.error_code};
 }
 
-TopicMetadata topic_of(const protocol::MetadataResponse::Topic& said, const TopicMetadata* known, Time now) {
+TopicMetadata topic_of(const protocol::MetadataResponse::Topic& said, const TopicMetadata* known,
+                       Time now) {
   TopicMetadata topic;
   topic.id = said.topic_id;
   topic.is_internal = said.is_internal;
@@ -17,7 +19,8 @@ TopicMetadata topic_of(const protocol::MetadataResponse::Topic& said, const Topi
     PartitionMetadata fresh = partition_of(partition);
     if (known != nullptr && known->id == topic.id) {
       const auto before = known->partitions.find(partition.partition_index);
-      if (before != known->partitions.end() && fresh.leader_epoch >= 0 && fresh.leader_epoch < before->second.leader_epoch) {
+      if (before != known->partitions.end() && fresh.leader_epoch >= 0 &&
+          fresh.leader_epoch < before->second.leader_epoch) {
         fresh = before->second;
       }
     }

@@ -34,7 +34,8 @@ struct PartitionMetadata {
 struct TopicMetadata {
   Uuid id;
   bool is_internal = false;
-  bool is_stale = false;  // Whether a broker has contradicted this entry. A stale entry must be refreshed before use.
+  /// Whether a broker has contradicted this entry. A stale entry must be refreshed before use.
+  bool is_stale = false;
   Time fetched_at{};
   protocol::ErrorCode error = protocol::ErrorCode::none;
   std::map<std::int32_t, PartitionMetadata> partitions;

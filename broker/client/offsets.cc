@@ -26,20 +26,23 @@ ListOffsetsRequest request_for(const std::vector<Wanted>& wanted, Isolation isol
   for (const Wanted& one : wanted) {
     if (request.topics.empty() || request.topics.back().name != one.partition.topic)
       request.topics.push_back({one.partition.topic, {}});
-    request.topics.back().partitions.push_back({one.partition.partition, one.leader_epoch, one.timestamp});
+    request.topics.back().partitions.push_back(
+        {one.partition.partition, one.leader_epoch, one.timestamp});
   }
   return request;
 }
 
 /// Sends one request to one leader, and stores a result for every partition of `wanted`.
-void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wanted, Isolation isolation, Time deadline,
-         Found& found) {
-  const ClientResult<ListOffsetsResponse> response = cluster.call(broker, request_for(wanted, isolation), {.deadline = deadline});
+void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wanted,
+         Isolation isolation, Time deadline, Found& found) {
+  const ClientResult<ListOffsetsResponse> response =
+      cluster.call(broker, request_for(wanted, isolation), {.deadline = deadline});
   for (const Wanted& one : wanted) {
     if (!response) {
       found.insert_or_assign(one.partition, response.error());
     } else {
-      found.insert_or_assign(one.partition, Error(Errc::malformed, "the response leaves out " + to_string(one.partition)));
+      found.insert_or_assign(one.partition, Error(Errc::malformed, "the response leaves out " +
+                                                                       to_string(one.partition)));
     }
   }
   if (!response) return;
@@ -58,7 +61,8 @@ void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wante
 }
 
 /// Sends one request to each leader of the partitions in `wanted`.
-Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation, Time deadline) {
+Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted,
+                  Isolation isolation, Time deadline) {
   Found found;
   std::map<std::int32_t, std::vector<Wanted>> by_leader;
   for (const auto& [partition, timestamp] : wanted) {
@@ -71,8 +75,9 @@ Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>
   }
   TaskGroup asking(Fiber::current()->tasks());
   for (const auto& [broker, partitions] : by_leader) {
-    asking.spawn("client.list_offsets",
-                 [&, broker_id = broker] { ask(cluster, broker_id, by_leader.at(broker_id), isolation, deadline, found); });
+    asking.spawn("client.list_offsets", [&, broker_id = broker] {
+      ask(cluster, broker_id, by_leader.at(broker_id), isolation, deadline, found);
+    });
   }
   asking.join();
   return found;
@@ -80,8 +85,9 @@ Found ask_leaders(Cluster& cluster, const std::map<TopicPartition, std::int64_t>
 
 }  // namespace
 
-ClientResult<Found> list_offsets(Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation,
-                                 Time deadline) {
+ClientResult<Found> list_offsets(Cluster& cluster,
+                                 const std::map<TopicPartition, std::int64_t>& wanted,
+                                 Isolation isolation, Time deadline) {
   Found results;
   std::map<TopicPartition, std::int64_t> remaining = wanted;
   for (std::uint32_t failures = 1;; ++failures) {

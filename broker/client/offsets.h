@@ -1,4 +1,5 @@
-// Offsets by time, and the two ends of partitions (ListOffsets): for the consumer's seek and for admin tools.
+// Offsets by time, and the two ends of partitions (ListOffsets): for the consumer's seek and for
+// admin tools.
 #pragma once
 
 #include <cstdint>
@@ -26,9 +27,11 @@ struct FoundOffset {
 /// Returns, for each partition, the offset of the first record at or after its timestamp
 /// (milliseconds), or the offset that one of the constants above selects.
 ///
-/// Suspends; asks all leaders at the same time and tries again where that may help, until the deadline.
+/// Suspends; asks all leaders at the same time and tries again where that may help, until the
+/// deadline.
 /// Errors: cancelled. Each partition also has its own error in the result.
 ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> list_offsets(
-    Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation, Time deadline);
+    Cluster& cluster, const std::map<TopicPartition, std::int64_t>& wanted, Isolation isolation,
+    Time deadline);
 
 }  // namespace faultline::client

@@ -1,5 +1,6 @@
-// Records as the user of a client sees them. Keys, values and headers are shared bytes: a consumer's record points into the
-// response it came with, or into its decompressed batch, and keeps that in memory.
+// Records as the user of a client sees them. Keys, values and headers are shared bytes: a
+// consumer's record points into the response it came with, or into its decompressed batch, and
+// keeps that in memory.
 #pragma once
 
 #include <compare>
@@ -32,7 +33,8 @@ struct ConsumerRecord {
   TopicPartition partition;
   std::int64_t offset = 0;
   std::int64_t timestamp_ms = -1;
-  bool timestamp_is_append_time = false;  // Whether the broker, rather than the producer, set the timestamp.
+  /// Whether the broker, rather than the producer, set the timestamp.
+  bool timestamp_is_append_time = false;
   std::int32_t leader_epoch = -1;  // The epoch of the leader that appended the record.
   std::optional<Slice> key;
   std::optional<Slice> value;

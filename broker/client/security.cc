@@ -21,8 +21,10 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
   const std::string name = in_capitals(first_of(properties, {"sasl.mechanism", "sasl.mechanisms"}));
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
   if (!mechanism) {
-    return Error(Errc::invalid_argument,
-                 "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got '" + name + "'");
+    return Error(
+        Errc::invalid_argument,
+        "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got '" +
+            name + "'");
   }
   security.mechanism = *mechanism;
 
@@ -33,16 +35,19 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
     security.password = first_of(properties, {"sasl.password", "password"});
     if (!security.user.empty() && !security.password.empty()) return {};
     return Error(Errc::invalid_argument,
-                 name + " needs a username and a password in sasl.jaas.config, or sasl.username and sasl.password");
+                 name +
+                     " needs a username and a password in sasl.jaas.config, or sasl.username and "
+                     "sasl.password");
   }
 
-  security.user =
-      first_of(properties, {"sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.id", "clientId"});
-  security.password = first_of(
-      properties, {"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.client.secret", "clientSecret"});
+  security.user = first_of(properties, {"sasl.oauthbearer.client.credentials.client.id",
+                                        "sasl.oauthbearer.client.id", "clientId"});
+  security.password = first_of(properties, {"sasl.oauthbearer.client.credentials.client.secret",
+                                            "sasl.oauthbearer.client.secret", "clientSecret"});
   security.token_scope = first_of(properties, {"sasl.oauthbearer.scope", "scope"});
   security.token_url = first_of(properties, {"sasl.oauthbearer.token.endpoint.url"});
-  if (security.token_url.empty()) return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url");
+  if (security.token_url.empty())
+    return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url");
   return {};
 }
 
@@ -51,10 +56,12 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
 Result<ClientSecurity> security_of(const Properties& properties) {
   ClientSecurity security;
   const std::string name = in_capitals(first_of(properties, {"security.protocol"}));
-  const std::optional<protocol::SecurityProtocol> named = protocol::security_protocol_named(name.empty() ? "PLAINTEXT" : name);
+  const std::optional<protocol::SecurityProtocol> named =
+      protocol::security_protocol_named(name.empty() ? "PLAINTEXT" : name);
   if (!named) {
     return Error(Errc::invalid_argument,
-                 "security.protocol: expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" + name + "'");
+                 "security.protocol: expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" +
+                     name + "'");
   }
   security.protocol = *named;
   if (uses_sasl(security.protocol)) TRY(read_login(properties, security));
@@ -63,7 +70,8 @@ Result<ClientSecurity> security_of(const Properties& properties) {
 }
 
 Result<const tls::Context*> ClientSecurity::tls_context(const Env& env) const {
-  if (uses_tls(protocol) && opened_tls == nullptr) opened_tls = TRY(tls::Context::open(env, tls::Role::client, tls_settings));
+  if (uses_tls(protocol) && opened_tls == nullptr)
+    opened_tls = TRY(tls::Context::open(env, tls::Role::client, tls_settings));
   return opened_tls.get();
 }
 

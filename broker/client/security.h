@@ -21,7 +21,7 @@ using Properties = std::map<std::string, std::string, std::less<>>;
 struct ClientSecurity {
   protocol::SecurityProtocol protocol = protocol::SecurityProtocol::plaintext;
   sasl::Mechanism mechanism = sasl::Mechanism::plain;
-  std::string user;  // With OAUTHBEARER, this is the client id.
+  std::string user;      // With OAUTHBEARER, this is the client id.
   std::string password;  // With OAUTHBEARER, this is the client secret.
   /// The URL of a file with the token, or of an authorization server (RFC 6749, section 4.4).
   std::string token_url;
@@ -37,7 +37,8 @@ struct ClientSecurity {
 
   tls::Settings tls_settings;
   mutable std::shared_ptr<tls::Context> opened_tls;  // Copies of this object share the context.
-  /// Reads the stores at the first call. Returns: nullptr if the protocol has no TLS. Errors: as tls::Context::open.
+  /// Reads the stores at the first call. Returns: nullptr if the protocol has no TLS. Errors: as
+  /// tls::Context::open.
   Result<const tls::Context*> tls_context(const Env& env) const;
 };
 

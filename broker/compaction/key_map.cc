@@ -20,7 +20,8 @@ KeyMap::KeyMap(const KeyMapConfig& config)
     : hash_(std::make_unique<cmac_aes128_ctx>()),
       tables_(std::clamp<std::size_t>(config.bytes_max / table_bytes, 1, tables_max)),
       slots_max_(std::max<std::size_t>(config.bytes_max / (tables_.size() + 1) / sizeof(Slot), 2)),
-      keys_max_(std::clamp<std::size_t>(slots_max_ * config.load_percent / 100, 1, slots_max_ - 1)) {
+      keys_max_(
+          std::clamp<std::size_t>(slots_max_ * config.load_percent / 100, 1, slots_max_ - 1)) {
   cmac_aes128_set_key(hash_.get(), reinterpret_cast<const std::uint8_t*>(config.secret.data()));
 }
 
@@ -51,7 +52,8 @@ bool KeyMap::put(Bytes key, std::int64_t offset) {
   const Digest digest = digest_of(key);
   Table& table = table_of(digest);
   const std::size_t size = table.slots.size();
-  if (size < slots_max_ && table.used >= size / 4 * 3) table.grow_to(std::min(std::max(2 * size, first_slots), slots_max_));
+  if (size < slots_max_ && table.used >= size / 4 * 3)
+    table.grow_to(std::min(std::max(2 * size, first_slots), slots_max_));
   Slot& slot = table.slot_of(digest);
   if (slot.offset < 0) {
     if (table.used == keys_max_) return false;

@@ -22,8 +22,9 @@ struct cmac_aes128_ctx;
 namespace faultline::compaction {
 
 struct KeyMapConfig {
-  std::size_t bytes_max = 128 << 20;  // The memory limit (log.cleaner.dedupe.buffer.size). At least one key always fits.
-  std::size_t load_percent = 90;      // log.cleaner.io.buffer.load.factor
+  /// The memory limit (log.cleaner.dedupe.buffer.size). At least one key always fits.
+  std::size_t bytes_max = 128 << 20;
+  std::size_t load_percent = 90;  // log.cleaner.io.buffer.load.factor
   std::array<std::uint64_t, 2> secret{};
 };
 
@@ -62,7 +63,7 @@ class KeyMap {
   std::unique_ptr<cmac_aes128_ctx> hash_;
   std::vector<Table> tables_;
   const std::size_t slots_max_;  // The maximum number of slots per table.
-  const std::size_t keys_max_;  // The maximum number of keys per table.
+  const std::size_t keys_max_;   // The maximum number of keys per table.
 };
 
 }  // namespace faultline::compaction

@@ -1,7 +1,8 @@
 // Decides when a log is compacted, how far, and which of its segments are merged.
 //
 //   log start           clean end                  end of the pass
-//       |---- clean ------|-------- dirty ----------------|---- too young, not stable, or active ----|
+//       |---- clean ------|-------- dirty ----------------|---- too young, not stable, or active
+//       ----|
 //
 // A pass rewrites both the clean and the dirty part, so it waits until enough is dirty to justify
 // the work.
@@ -21,12 +22,12 @@ struct SegmentFacts {
   std::int64_t next_offset = 0;
   std::int64_t bytes = 0;
   std::int64_t newest_ms = -1;  // The greatest record timestamp, or -1 if there is none.
-  std::int64_t age_ms = 0;  // The time since the first append to the segment.
+  std::int64_t age_ms = 0;      // The time since the first append to the segment.
 };
 
 struct LogFacts {
   std::span<const SegmentFacts> closed;  // All segments except the active segment.
-  std::int64_t stable_end = 0;  // The last stable offset.
+  std::int64_t stable_end = 0;           // The last stable offset.
   std::int64_t clean_end = 0;
   std::int64_t reach = 0;  // The furthest planned end of any pass.
   std::int64_t last_horizon_ms = -1;
@@ -55,6 +56,7 @@ bool is_overdue(const SegmentFacts& segment, const Policy& policy, std::int64_t 
 /// Retention removes a segment based on its newest record, so old records that were repeatedly
 /// joined with newer ones would never be removed. Therefore only segments from the same `period_ms`
 /// are joined.
-bool may_join(const SegmentFacts& written, const SegmentFacts& next, std::int64_t segment_bytes, std::int64_t period_ms);
+bool may_join(const SegmentFacts& written, const SegmentFacts& next, std::int64_t segment_bytes,
+              std::int64_t period_ms);
 
 }  // namespace faultline::compaction

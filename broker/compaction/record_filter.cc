@@ -6,27 +6,36 @@
 
 namespace faultline::compaction {
 
-RecordFilter::RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers)
-    : config_(config), transactions_(producers.transactions()), keys_(config.map), mapped_end_(config.clean_end) {
+RecordFilter::RecordFilter(const RecordFilterConfig& config,
+                           const replication::ProducerStates& producers)
+    : config_(config),
+      transactions_(producers.transactions()),
+      keys_(config.map),
+      mapped_end_(config.clean_end) {
   if (bug(bugs::compaction_forgets_producer)) return;  // Known bug: no producer counts as live.
-  for (const auto& [id, entry] : producers.entries()) live_.emplace_hint(live_.end(), id, LastBatches());
+  for (const auto& [id, entry] : producers.entries())
+    live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
 bool RecordFilter::is_aborted(const BatchView& batch) const {
-  return batch.is_transactional() && transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+  return batch.is_transactional() &&
+         transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
 }
 
 // Many clients commit the offset after the last record that they received, and not the offset after
 // the marker that follows the record.
 bool RecordFilter::is_last(const BatchView& batch) const {
-  const bool is_committed_data = batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
-  return batch.next_offset() == config_.stable_end || (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
+  const bool is_committed_data =
+      batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
+  return batch.next_offset() == config_.stable_end ||
+         (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
 }
 
 // An earlier pass may have changed the batch's base timestamp. A record of seven bytes then grows
 // by up to nine bytes.
 Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
-  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default, config_.pause);
+  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default,
+                                        config_.pause);
 }
 
 // --- the first reading ---
@@ -72,7 +81,8 @@ Result<bool> RecordFilter::note(const BatchView& batch) {
 bool RecordFilter::holds_producer_state(const BatchView& batch) const {
   const auto found = live_.find(batch.producer_id());
   if (found == live_.end()) return false;
-  return batch.base_offset() >= (batch.is_control() ? found->second.marker : found->second.data.front());
+  return batch.base_offset() >=
+         (batch.is_control() ? found->second.marker : found->second.data.front());
 }
 
 // A delete horizon above the clean end is ignored. It came from another replica or from a failed
@@ -84,11 +94,13 @@ std::optional<std::int64_t> RecordFilter::own_horizon(const BatchView& batch) co
 bool RecordFilter::is_purge_due(const BatchView& batch, const Moment& moment) const {
   // Known bug: the pass that removes the older records removes the tombstone too.
   if (bug(bugs::tombstone_dropped_early)) return batch.next_offset() <= mapped_end_;
-  return moment.may_purge && !is_last(batch) && own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
+  return moment.may_purge && !is_last(batch) &&
+         own_horizon(batch).value_or(INT64_MAX) <= moment.now_ms;
 }
 
 std::int64_t RecordFilter::keep_until(const BatchView& batch, const Moment& moment) {
-  const std::int64_t horizon_ms = own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
+  const std::int64_t horizon_ms =
+      own_horizon(batch).value_or(moment.now_ms + config_.delete_retention_ms);
   // The last batch does not schedule another pass, because no pass could purge that batch.
   if (!is_last(batch)) last_horizon_ms_ = std::max(last_horizon_ms_, horizon_ms);
   return horizon_ms;
@@ -96,7 +108,8 @@ std::int64_t RecordFilter::keep_until(const BatchView& batch, const Moment& mome
 
 BatchView RecordFilter::without_records(const BatchView& batch, bool purged) const {
   if (holds_producer_state(batch)) return emptied(batch, purged);
-  return filler(batch.base_offset(), batch.next_offset(), batch.partition_leader_epoch(), purged || batch.is_purged());
+  return filler(batch.base_offset(), batch.next_offset(), batch.partition_leader_epoch(),
+                purged || batch.is_purged());
 }
 
 Result<BatchView> RecordFilter::apply(const BatchView& batch, const Moment& moment) {
@@ -119,7 +132,8 @@ Result<BatchView> RecordFilter::filter_marker(const BatchView& batch, const Mome
     ++purged_count_;
     return without_records(batch, true);
   }
-  const std::optional<std::int64_t> horizon_ms = needed ? std::nullopt : std::optional(keep_until(batch, moment));
+  const std::optional<std::int64_t> horizon_ms =
+      needed ? std::nullopt : std::optional(keep_until(batch, moment));
   if (horizon_ms == delete_horizon_of(batch)) return batch;
   const protocol::RecordIterator records = TRY(records_of(batch));
   return thinned(batch, records, {.keeps = {true}, .delete_horizon_ms = horizon_ms}, config_.pause);
@@ -139,7 +153,8 @@ Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Mom
     const bool is_newest = newest == offset || offset + 1 == config_.stable_end;
     if (is_newest) ++(record.value ? values : tombstones);
     thinning.keeps.push_back(is_newest && (record.value || !purges));
-    if (config_.on_removed && record.key && !thinning.keeps.back()) config_.on_removed(offset, newest);
+    if (config_.on_removed && record.key && !thinning.keeps.back())
+      config_.on_removed(offset, newest);
     if (thinning.keeps.size() % protocol::records_per_slice == 0) config_.pause();
   }
 

@@ -1,5 +1,5 @@
-// RecordFilter: decides what one pass of compaction keeps of each batch. It reads the log twice from the start: first with
-// note(), then with apply().
+// RecordFilter: decides what one pass of compaction keeps of each batch. It reads the log twice
+// from the start: first with note(), then with apply().
 //
 // - A record is removed if a later committed record has the same key, if its transaction was
 //   aborted, or if it has no key.
@@ -14,7 +14,8 @@
 //   their position only when they receive a record, and would otherwise never reach the end of the
 //   log. If the last record is a marker, the record before it is kept too.
 //
-// Sources: Kafka's documentation on log compaction; KIP-98 for producers and markers; KIP-534 for the delete horizon.
+// Sources: Kafka's documentation on log compaction; KIP-98 for producers and markers; KIP-534 for
+// the delete horizon.
 #pragma once
 
 #include <array>
@@ -31,7 +32,7 @@
 namespace faultline::compaction {
 
 struct RecordFilterConfig {
-  std::int64_t clean_end = 0;  // Earlier passes have mapped the keys below this offset.
+  std::int64_t clean_end = 0;           // Earlier passes have mapped the keys below this offset.
   std::int64_t stable_end = INT64_MAX;  // The last stable offset when the pass began.
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
@@ -72,7 +73,8 @@ class RecordFilter {
  private:
   /// The base offsets of a producer's last batches. Unused entries are -1.
   struct LastBatches {
-    std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};  // The oldest batch comes first.
+    // The oldest batch comes first.
+    std::array<std::int64_t, replication::remembered_batches> data{-1, -1, -1, -1, -1};
     std::int64_t marker = -1;
   };
 
@@ -96,7 +98,8 @@ class RecordFilter {
   std::map<replication::ProducerId, LastBatches> live_;
   std::int64_t mapped_end_;
   // apply() changes these members.
-  std::set<replication::ProducerId> needs_marker_;  // The producers whose current transaction has a batch that was kept.
+  /// The producers whose current transaction has a batch that was kept.
+  std::set<replication::ProducerId> needs_marker_;
   std::int64_t last_horizon_ms_ = -1;
   std::int64_t purged_count_ = 0;
 };

@@ -47,8 +47,8 @@ BatchView assemble(Bytes header, const Contents& contents, Bytes stored) {
 }
 
 unsigned marked(unsigned attributes, bool has_horizon, bool purged) {
-  return (attributes & ~protocol::delete_horizon_bit) | (has_horizon ? protocol::delete_horizon_bit : 0) |
-         (purged ? protocol::purged_bit : 0);
+  return (attributes & ~protocol::delete_horizon_bit) |
+         (has_horizon ? protocol::delete_horizon_bit : 0) | (purged ? protocol::purged_bit : 0);
 }
 
 void write_record(codec::Encoder& out, const protocol::RawRecord& record) {
@@ -60,8 +60,8 @@ void write_record(codec::Encoder& out, const protocol::RawRecord& record) {
   const Bytes value = record.value.value_or(Bytes());
   const std::int64_t key_length = record.key ? std::ssize(key) : -1;
   const std::int64_t value_length = record.value ? std::ssize(value) : -1;
-  const std::array<std::int64_t, 5> numbers{record.timestamp_delta, record.offset_delta, key_length, value_length,
-                                            record.header_count};
+  const std::array<std::int64_t, 5> numbers{record.timestamp_delta, record.offset_delta, key_length,
+                                            value_length, record.header_count};
   std::size_t length = 1 + key.size() + value.size() + record.headers.size();
   for (const std::int64_t number : numbers) length += codec::varint_bytes(number);
 
@@ -83,20 +83,24 @@ std::optional<std::int64_t> delete_horizon_of(const BatchView& batch) {
   return batch.has_delete_horizon() ? std::optional(batch.base_timestamp()) : std::nullopt;
 }
 
-BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged) {
+BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch,
+                 bool purged) {
   std::array<std::uint8_t, batch_header_bytes> header;
   header.fill(0xff);  // This sets the producer id, the producer epoch and the sequence to -1.
   store_be(header.data(), base_offset);
   store_be(header.data() + leader_epoch_at, leader_epoch);
   header[magic_at] = 2;
-  store_be(header.data() + last_offset_delta_at, static_cast<std::int32_t>(next_offset - base_offset - 1));
+  store_be(header.data() + last_offset_delta_at,
+           static_cast<std::int32_t>(next_offset - base_offset - 1));
   return assemble(header, {.attributes = marked(0, false, purged)}, {});
 }
 
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end) {
   begin = std::max(begin, batch.base_offset());
   end = std::min(end, batch.next_offset());
-  return is_filler(batch) && begin < end ? filler(begin, end, batch.partition_leader_epoch(), batch.is_purged()) : batch;
+  return is_filler(batch) && begin < end
+             ? filler(begin, end, batch.partition_leader_epoch(), batch.is_purged())
+             : batch;
 }
 
 std::optional<BatchView> joined(const BatchView& first, const BatchView& second) {
@@ -107,18 +111,22 @@ std::optional<BatchView> joined(const BatchView& first, const BatchView& second)
   // offsets has missed nothing.
   if (first.is_purged() && !second.is_purged()) return std::nullopt;
   if (second.next_offset() - first.base_offset() > INT32_MAX) return std::nullopt;
-  return filler(first.base_offset(), second.next_offset(), first.partition_leader_epoch(), second.is_purged());
+  return filler(first.base_offset(), second.next_offset(), first.partition_leader_epoch(),
+                second.is_purged());
 }
 
 // The maximum timestamp is kept, because with LogAppendTime it is part of the response to a
 // duplicate batch.
 BatchView emptied(const BatchView& batch, bool purged) {
   const unsigned attributes = marked(batch.attributes() & ~codec_bits, false, purged);
-  return assemble(batch.bytes(), {.attributes = attributes, .max_timestamp = batch.max_timestamp()}, {});
+  return assemble(batch.bytes(), {.attributes = attributes, .max_timestamp = batch.max_timestamp()},
+                  {});
 }
 
-Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records, const Thinning& thinning, Pause pause) {
-  Contents contents{.attributes = marked(batch.attributes(), thinning.delete_horizon_ms.has_value(), thinning.purged),
+Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records,
+                          const Thinning& thinning, Pause pause) {
+  Contents contents{.attributes = marked(batch.attributes(), thinning.delete_horizon_ms.has_value(),
+                                         thinning.purged),
                     .max_timestamp = INT64_MIN};
   codec::Encoder out(batch.size());
   out.set_pause(pause);
@@ -129,10 +137,12 @@ Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator recor
     out.end_element();
     if (!keep) continue;
     const std::int64_t timestamp = records.timestamp_of(record);
-    if (contents.count++ == 0) contents.base_timestamp = thinning.delete_horizon_ms.value_or(timestamp);
+    if (contents.count++ == 0)
+      contents.base_timestamp = thinning.delete_horizon_ms.value_or(timestamp);
     contents.max_timestamp = std::max(contents.max_timestamp, timestamp);
     record.timestamp_delta =
-        static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) - static_cast<std::uint64_t>(contents.base_timestamp));
+        static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) -
+                                  static_cast<std::uint64_t>(contents.base_timestamp));
     write_record(out, record);
   }
 

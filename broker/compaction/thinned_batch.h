@@ -19,12 +19,15 @@ namespace faultline::compaction {
 
 using protocol::BatchView;
 
-inline bool is_filler(const BatchView& batch) { return batch.count() == 0 && !batch.has_producer_id(); }
+inline bool is_filler(const BatchView& batch) {
+  return batch.count() == 0 && !batch.has_producer_id();
+}
 /// Returns the time from which the batch's tombstones, or its marker, may be removed (KIP-534).
 std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);
 
 /// Requires: 0 < next_offset - base_offset <= INT32_MAX.
-BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch, bool purged);
+BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_t leader_epoch,
+                 bool purged);
 /// Returns the part of a filler from `begin` to `end`. Other batches, and fillers without such a
 /// part, are returned unchanged.
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end);
@@ -42,6 +45,7 @@ struct Thinning {
 
 /// Returns the batch with only some of its `records`, compressed as before.
 /// Requires: at least one record is kept. Errors: as compress(); malformed.
-Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records, const Thinning& thinning, Pause pause);
+Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records,
+                          const Thinning& thinning, Pause pause);
 
 }  // namespace faultline::compaction

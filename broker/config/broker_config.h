@@ -1,5 +1,5 @@
-// The settings of a broker, under the names of Kafka's server.properties. Topic defaults are the topic keys with Kafka's "log."
-// names; they fill `topic_defaults`.
+// The settings of a broker, under the names of Kafka's server.properties. Topic defaults are the
+// topic keys with Kafka's "log." names; they fill `topic_defaults`.
 #pragma once
 
 #include <cstdint>
@@ -22,18 +22,22 @@
 namespace faultline {
 
 /// The only supported value of authorizer.class.name.
-inline constexpr std::string_view standard_authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+inline constexpr std::string_view standard_authorizer =
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /// The features that this broker has and Apache Kafka lacks. They have no configuration keys. A
 /// scenario that models Kafka switches them off (docs/internals/decisions/0035-like-kafka.md).
 struct OwnFeatures {
   bool fast_failover = true;  // A process that has exited loses its session at once (decision 15).
   bool eligible_leaders = true;  // Enables KIP-966, which Kafka has had since 4.1.
-  bool compares_logs = true;  // If no replica is known to have all records, the replica with the longest log leads.
+  /// If no replica is known to have all records, the replica with the longest log leads.
+  bool compares_logs = true;
   /// a coordinator confirms that it still leads before it returns stable offsets
   bool confirms_offsets = true;
-  bool syncs_internal_topics = true;  // Internal topics are synced regardless of log.flush.interval.messages.
-  bool defers_after_refusal = true;  // After the leader refuses a batch with a retriable error, it defers the following batches.
+  /// Internal topics are synced regardless of log.flush.interval.messages.
+  bool syncs_internal_topics = true;
+  /// After the leader refuses a batch with a retriable error, it defers the following batches.
+  bool defers_after_refusal = true;
 };
 
 struct BrokerConfig {
@@ -41,9 +45,11 @@ struct BrokerConfig {
   std::string process_roles = "broker,controller";
   /// empty: taken from the data directory, or generated at random for a single-node cluster
   std::string cluster_id;
-  std::string controller_listeners;  // The format is HOST:PORT. A controller in a cluster needs this setting.
-  std::string controller_quorum_bootstrap_servers;  // A list of ID@HOST:PORT. An empty list means a single-node cluster.
-  std::string listeners = "localhost:9092";         // [NAME://]HOST:PORT,...
+  /// The format is HOST:PORT. A controller in a cluster needs this setting.
+  std::string controller_listeners;
+  /// A list of ID@HOST:PORT. An empty list means a single-node cluster.
+  std::string controller_quorum_bootstrap_servers;
+  std::string listeners = "localhost:9092";  // [NAME://]HOST:PORT,...
   /// the addresses for clients; by default the listeners' addresses
   std::string advertised_listeners;
   std::string controller_listener_names;
@@ -104,7 +110,8 @@ struct BrokerConfig {
   std::int64_t broker_heartbeat_interval_ms = 250;
   std::int64_t broker_session_timeout_ms = 2'000;
   std::int64_t controlled_shutdown_max_wait_ms = 10'000;
-  std::int32_t default_replication_factor = -1;  // The value -1 means one replica per registered broker, up to three.
+  /// The value -1 means one replica per registered broker, up to three.
+  std::int32_t default_replication_factor = -1;
   bool auto_leader_rebalance_enable = true;
   std::int64_t leader_imbalance_check_interval_seconds = 300;
   std::int64_t replica_lag_time_max_ms = 30'000;
@@ -203,7 +210,8 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 /// meaning here is added to `keys_without_effect`.
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value);
 
-/// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument, starting with "FILE:LINE: ".
+/// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument,
+/// starting with "FILE:LINE: ".
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text);
 
 }  // namespace faultline

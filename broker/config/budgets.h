@@ -16,7 +16,8 @@ struct PoolSizes {
   std::int64_t records = 0;
 };
 PoolSizes client_pool_sizes(const BrokerConfig& config);
-inline constexpr PoolSizes node_pool_sizes{.requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
+inline constexpr PoolSizes node_pool_sizes{
+    .requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
 
 /// The bytes that a fetch session is charged per partition: the partition's entry, and its share of
 /// the request that is being served.
@@ -31,7 +32,8 @@ std::int64_t unwritten_bytes_max(const BrokerConfig& config);
 /// The most memory that a process needs when all of its limits are reached at once, in bytes.
 struct MemoryBudget {
   std::int64_t traffic = 0;  // The memory for requests, responses and their records.
-  std::int64_t state = 0;  // The memory for connections, partitions, segments, producers and metadata.
+  /// The memory for connections, partitions, segments, producers and metadata.
+  std::int64_t state = 0;
 };
 MemoryBudget memory_budget(const BrokerConfig& config);
 

@@ -33,11 +33,13 @@ class ConfigSources {
   };
 
   /// Requires: `config` and `image` outlive this.
-  ConfigSources(const BrokerConfig& config, const metadata::ClusterImage& image) : config_(config), image_(image) {}
+  ConfigSources(const BrokerConfig& config, const metadata::ClusterImage& image)
+      : config_(config), image_(image) {}
 
   /// Returns a topic setting's value from every source, including the topic's own `overrides`. The
   /// built-in default comes last.
-  std::vector<Value> of_topic_key(const ConfigKey<TopicConfig>& key, const metadata::ConfigValues& overrides) const;
+  std::vector<Value> of_topic_key(const ConfigKey<TopicConfig>& key,
+                                  const metadata::ConfigValues& overrides) const;
   /// Like of_topic_key(), but for the broker's default of a topic setting.
   std::vector<Value> of_default(const ConfigKey<TopicConfig>& key) const;
   /// Like of_topic_key(), but for a setting of the broker itself.
@@ -47,14 +49,17 @@ class ConfigSources {
   std::optional<Value> of_all_brokers(const ConfigKey<BrokerConfig>& key) const;
 
  private:
-  std::optional<Value> dynamic(const ConfigKey<BrokerConfig>& key, const std::string& broker, ConfigSource source) const;
-  std::optional<Value> dynamic(const ConfigKey<TopicConfig>& key, const std::string& broker, ConfigSource source) const;
+  std::optional<Value> dynamic(const ConfigKey<BrokerConfig>& key, const std::string& broker,
+                               ConfigSource source) const;
+  std::optional<Value> dynamic(const ConfigKey<TopicConfig>& key, const std::string& broker,
+                               ConfigSource source) const;
 
   const BrokerConfig& config_;
   const metadata::ClusterImage& image_;
 };
 
-/// The broker key that sets the default of a topic key in the same unit; the topic key if there is none.
+/// The broker key that sets the default of a topic key in the same unit; the topic key if there is
+/// none.
 std::string_view broker_key_of(std::string_view topic_key);
 
 }  // namespace faultline

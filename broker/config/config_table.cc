@@ -8,7 +8,8 @@ namespace faultline::config_detail {
 namespace {
 
 Error bad_value(std::string_view key, std::string_view text, const std::string& expected) {
-  return Error(Errc::invalid_argument, std::string(key) + ": expected " + expected + ", got '" + std::string(text) + "'");
+  return Error(Errc::invalid_argument,
+               std::string(key) + ": expected " + expected + ", got '" + std::string(text) + "'");
 }
 
 }  // namespace
@@ -19,20 +20,27 @@ Result<bool> parse_bool(std::string_view key, std::string_view text) {
   return bad_value(key, text, "true or false");
 }
 
-Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min, std::int64_t max) {
-  constexpr std::size_t digits_max = 40;  // The length is limited because leading zeros would be stored, and parsed again at each metadata change.
-  if (text.size() > digits_max) return bad_value(key, std::string(text.substr(0, digits_max)) + "...", "a shorter integer");
+Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min,
+                                   std::int64_t max) {
+  // The length is limited because leading zeros would be stored, and parsed again at each metadata
+  // change.
+  constexpr std::size_t digits_max = 40;
+  if (text.size() > digits_max)
+    return bad_value(key, std::string(text.substr(0, digits_max)) + "...", "a shorter integer");
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return bad_value(key, text, "an integer");
+  if (text.empty() || error != std::errc{} || end != text.data() + text.size())
+    return bad_value(key, text, "an integer");
   if (value < min || value > max) {
     if (max == INT64_MAX) return bad_value(key, text, "at least " + std::to_string(min));
-    return bad_value(key, text, "a value from " + std::to_string(min) + " to " + std::to_string(max));
+    return bad_value(key, text,
+                     "a value from " + std::to_string(min) + " to " + std::to_string(max));
   }
   return value;
 }
 
-Result<std::string> parse_word(std::string_view key, std::string_view text, std::span<const std::string_view> allowed) {
+Result<std::string> parse_word(std::string_view key, std::string_view text,
+                               std::span<const std::string_view> allowed) {
   if (allowed.empty()) return std::string(text);
   std::string list;
   for (const std::string_view word : allowed) {

@@ -1,5 +1,6 @@
-// A configuration is a plain struct. Its ConfigTable maps Kafka's names to the members, with type, range and documentation.
-// Parsing, printing, DescribeConfigs and the rejection of unknown keys all read the same table.
+// A configuration is a plain struct. Its ConfigTable maps Kafka's names to the members, with type,
+// range and documentation. Parsing, printing, DescribeConfigs and the rejection of unknown keys all
+// read the same table.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,14 @@ namespace faultline {
 using ConfigEntry = std::pair<std::string, std::string>;
 
 /// Numbers of the protocol (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
-enum class ConfigType : std::int8_t { boolean = 1, string = 2, int32 = 3, int64 = 5, decimal = 6, list = 7 };
+enum class ConfigType : std::int8_t {
+  boolean = 1,
+  string = 2,
+  int32 = 3,
+  int64 = 5,
+  decimal = 6,
+  list = 7
+};
 
 /// The required format of a setting's value, for cases where the member's type does not define it.
 struct ValueForm {
@@ -29,16 +37,18 @@ struct ValueForm {
 
 template <class Config>
 struct ConfigKey {
-  using Member = std::variant<bool Config::*, std::int32_t Config::*, std::int64_t Config::*, std::string Config::*>;
+  using Member = std::variant<bool Config::*, std::int32_t Config::*, std::int64_t Config::*,
+                              std::string Config::*>;
 
   std::string_view name;
   Member member;
   std::string_view documentation;
   std::int64_t min = INT64_MIN;  // The minimum of an integer setting.
   std::int64_t max = INT64_MAX;  // The maximum of an integer setting.
-  std::span<const std::string_view> allowed = {};  // The allowed values of a string setting. An empty list allows any value.
+  /// The allowed values of a string setting. An empty list allows any value.
+  std::span<const std::string_view> allowed = {};
   const ValueForm* form = nullptr;
-  bool has_effect = true;  // This is false for a Kafka setting that is only validated and stored.
+  bool has_effect = true;   // This is false for a Kafka setting that is only validated and stored.
   bool is_dynamic = false;  // Whether this broker setting can be changed while the broker runs.
 
   constexpr ConfigKey in_form(const ValueForm& wanted) && {
@@ -55,15 +65,18 @@ struct ConfigKey {
   }
 
   ConfigType type() const {
-    constexpr ConfigType of_member[] = {ConfigType::boolean, ConfigType::int32, ConfigType::int64, ConfigType::string};
+    constexpr ConfigType of_member[] = {ConfigType::boolean, ConfigType::int32, ConfigType::int64,
+                                        ConfigType::string};
     return form != nullptr ? form->type : of_member[member.index()];
   }
 };
 
 namespace config_detail {
 Result<bool> parse_bool(std::string_view key, std::string_view text);
-Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min, std::int64_t max);
-Result<std::string> parse_word(std::string_view key, std::string_view text, std::span<const std::string_view> allowed);
+Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min,
+                                   std::int64_t max);
+Result<std::string> parse_word(std::string_view key, std::string_view text,
+                               std::span<const std::string_view> allowed);
 Result<> check_form(std::string_view key, std::string_view text, const ValueForm& form);
 Error unknown_key(std::string_view key, std::span<const std::string_view> known);
 }  // namespace config_detail
@@ -90,7 +103,8 @@ class ConfigTable {
     return names;
   }
 
-  /// Sets one member. Errors: invalid_argument, with the key, what was expected, and a suggestion for an unknown key.
+  /// Sets one member. Errors: invalid_argument, with the key, what was expected, and a suggestion
+  /// for an unknown key.
   Result<> set(Config& config, std::string_view name, std::string_view value) const {
     const Key* key = find(name);
     if (key == nullptr) return config_detail::unknown_key(name, names());
@@ -100,11 +114,13 @@ class ConfigTable {
     } else if (auto* narrow = std::get_if<std::int32_t Config::*>(&key->member)) {
       const std::int64_t low = key->min < INT32_MIN ? INT32_MIN : key->min;
       const std::int64_t high = key->max > INT32_MAX ? INT32_MAX : key->max;
-      config.** narrow = static_cast<std::int32_t>(TRY(config_detail::parse_integer(name, value, low, high)));
+      config.** narrow =
+          static_cast<std::int32_t>(TRY(config_detail::parse_integer(name, value, low, high)));
     } else if (auto* wide = std::get_if<std::int64_t Config::*>(&key->member)) {
       config.** wide = TRY(config_detail::parse_integer(name, value, key->min, key->max));
     } else {
-      config.*std::get<std::string Config::*>(key->member) = TRY(config_detail::parse_word(name, value, key->allowed));
+      config.*std::get<std::string Config::*>(key->member) =
+          TRY(config_detail::parse_word(name, value, key->allowed));
     }
     return {};
   }

@@ -18,7 +18,8 @@ std::vector<std::string> data_directories(const BrokerConfig& config) {
 
 bool first_directory_takes_logs(const BrokerConfig& config) {
   const std::vector<std::string_view> for_logs = list_items(config.log_dirs);
-  return config.metadata_log_dir.empty() || for_logs.empty() || std::ranges::count(for_logs, config.metadata_log_dir) > 0;
+  return config.metadata_log_dir.empty() || for_logs.empty() ||
+         std::ranges::count(for_logs, config.metadata_log_dir) > 0;
 }
 
 }  // namespace faultline

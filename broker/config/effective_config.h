@@ -13,11 +13,13 @@ namespace faultline {
 
 /// Returns this broker's settings, including its topic defaults. Settings that this build does not
 /// know are ignored.
-BrokerConfig effective_broker_config(const BrokerConfig& config, const metadata::ClusterImage& image);
+BrokerConfig effective_broker_config(const BrokerConfig& config,
+                                     const metadata::ClusterImage& image);
 
 /// Returns `defaults` with `overrides` applied. The overrides use topic keys.
 TopicConfig with_overrides(TopicConfig defaults, const metadata::ConfigValues& overrides);
 
-TopicConfig effective_topic_config(const BrokerConfig& config, const metadata::ClusterImage& image, std::string_view topic);
+TopicConfig effective_topic_config(const BrokerConfig& config, const metadata::ClusterImage& image,
+                                   std::string_view topic);
 
 }  // namespace faultline

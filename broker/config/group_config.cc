@@ -6,9 +6,11 @@ namespace faultline {
 namespace {
 
 constexpr std::string_view assigns_at_once = "The coordinator computes each assignment at once.";
-constexpr std::string_view no_such_groups = "There are no share groups, and no groups of the streams protocol.";
+constexpr std::string_view no_such_groups =
+    "There are no share groups, and no groups of the streams protocol.";
 
-constexpr ConfigKey<GroupConfig> unused(std::string_view name, ConfigKey<GroupConfig>::Member member, std::string_view why,
+constexpr ConfigKey<GroupConfig> unused(std::string_view name,
+                                        ConfigKey<GroupConfig>::Member member, std::string_view why,
                                         std::int64_t min = 0) {
   return ConfigKey<GroupConfig>{name, member, why, min}.without_effect();
 }
@@ -54,17 +56,21 @@ GroupConfig group_defaults(const BrokerConfig& broker) {
 
 const ConfigTable<GroupConfig>& group_config_table() { return group_table; }
 
-Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides) {
+Result<GroupConfig> group_config_of(const BrokerConfig& broker,
+                                    const metadata::ConfigValues& overrides) {
   GroupConfig config = group_defaults(broker);
   for (const auto& [key, value] : overrides) TRY(group_table.set(config, key, value));
   if (config.heartbeat_interval_ms < config.session_timeout_ms) return config;
-  return Error(Errc::invalid_argument, "consumer.heartbeat.interval.ms (" + std::to_string(config.heartbeat_interval_ms) +
+  return Error(Errc::invalid_argument, "consumer.heartbeat.interval.ms (" +
+                                           std::to_string(config.heartbeat_interval_ms) +
                                            ") must be less than consumer.session.timeout.ms (" +
                                            std::to_string(config.session_timeout_ms) + ")");
 }
 
-GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image, std::string_view group_id) {
-  const Result<GroupConfig> config = group_config_of(broker, image.config(metadata::ConfigScope::group, group_id));
+GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image,
+                                   std::string_view group_id) {
+  const Result<GroupConfig> config =
+      group_config_of(broker, image.config(metadata::ConfigScope::group, group_id));
   return config ? *config : group_defaults(broker);
 }
 

@@ -1,5 +1,5 @@
-// The settings that one group can have for itself (resource type GROUP). The broker's setting "group.NAME" is the default of
-// NAME.
+// The settings that one group can have for itself (resource type GROUP). The broker's setting
+// "group.NAME" is the default of NAME.
 #pragma once
 
 #include <cstdint>
@@ -27,9 +27,11 @@ const ConfigTable<GroupConfig>& group_config_table();
 
 /// Returns the defaults of `broker` with `overrides` applied.
 /// Errors: invalid_argument, also if a session would expire between two heartbeats.
-Result<GroupConfig> group_config_of(const BrokerConfig& broker, const metadata::ConfigValues& overrides);
+Result<GroupConfig> group_config_of(const BrokerConfig& broker,
+                                    const metadata::ConfigValues& overrides);
 
 /// Returns only the broker's defaults if the group's own settings conflict with them.
-GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image, std::string_view group_id);
+GroupConfig effective_group_config(const BrokerConfig& broker, const metadata::ClusterImage& image,
+                                   std::string_view group_id);
 
 }  // namespace faultline

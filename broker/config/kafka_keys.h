@@ -1,5 +1,6 @@
-// The keys of Kafka's server.properties that are not in this broker's table. A file that was written for Kafka should start a
-// broker, and a misspelt key should not: only the full list of names tells the two apart.
+// The keys of Kafka's server.properties that are not in this broker's table. A file that was
+// written for Kafka should start a broker, and a misspelt key should not: only the full list of
+// names tells the two apart.
 #pragma once
 
 #include <string_view>

@@ -36,17 +36,20 @@ Result<ListenerConfig> parse_listener(std::string_view text, const std::string& 
     text.remove_prefix(end + separator.size());
   }
   const bool has_host = text.rfind(':') != 0;
-  const Endpoint bound = TRY(parse_endpoint(std::string(has_host ? "" : all_interfaces).append(text)));
+  const Endpoint bound =
+      TRY(parse_endpoint(std::string(has_host ? "" : all_interfaces).append(text)));
   return ListenerConfig{name, bound, {has_host ? bound.host : host_name, bound.port}};
 }
 
-Result<Listeners> parse_listeners(std::string_view key, std::string_view list, const std::string& host_name) {
+Result<Listeners> parse_listeners(std::string_view key, std::string_view list,
+                                  const std::string& host_name) {
   Listeners listeners;
   for (const std::string_view item : list_items(list)) {
     Result<ListenerConfig> listener = parse_listener(item, host_name);
     if (!listener) return bad_listener(key, listener.error().detail);
     if (find_listener(listeners, listener->name) != listeners.end()) {
-      return bad_listener(key, "each listener needs a name of its own, and two are called " + listener->name);
+      return bad_listener(
+          key, "each listener needs a name of its own, and two are called " + listener->name);
     }
     listeners.push_back(*std::move(listener));
   }
@@ -55,8 +58,10 @@ Result<Listeners> parse_listeners(std::string_view key, std::string_view list, c
 
 Result<Listeners> all_listeners(const BrokerConfig& config) {
   Listeners listeners = TRY(parse_listeners("listeners", config.listeners, config.host_name));
-  for (ListenerConfig& listener : listeners) listener.security = TRY(security_protocol_of(config, listener.name));
-  const Listeners advertised = TRY(parse_listeners("advertised.listeners", config.advertised_listeners, config.host_name));
+  for (ListenerConfig& listener : listeners)
+    listener.security = TRY(security_protocol_of(config, listener.name));
+  const Listeners advertised =
+      TRY(parse_listeners("advertised.listeners", config.advertised_listeners, config.host_name));
   for (const ListenerConfig& told : advertised) {
     if (const auto listener = find_listener(listeners, told.name); listener != listeners.end()) {
       listener->advertised = told.advertised;
@@ -71,19 +76,25 @@ Result<Listeners> all_listeners(const BrokerConfig& config) {
 
 Result<Listeners> client_listeners(const BrokerConfig& config) {
   Listeners listeners = TRY(all_listeners(config));
-  std::erase_if(listeners, [&](const ListenerConfig& listener) { return is_controller_listener(config, listener); });
-  if (listeners.empty()) return bad_listener("listeners", "a broker needs a listener for its clients");
+  std::erase_if(listeners, [&](const ListenerConfig& listener) {
+    return is_controller_listener(config, listener);
+  });
+  if (listeners.empty())
+    return bad_listener("listeners", "a broker needs a listener for its clients");
 
   for (const ListenerConfig& listener : listeners) {
     const std::string& host = listener.advertised.host;
     if (host != all_interfaces && host != "::") continue;
-    return bad_listener("advertised.listeners", "clients cannot connect to " + host + "; advertise " + listener.name +
+    return bad_listener("advertised.listeners", "clients cannot connect to " + host +
+                                                    "; advertise " + listener.name +
                                                     " with a host name that they can reach");
   }
 
   const bool has_name = !config.inter_broker_listener_name.empty();
-  const std::string named = in_capitals(has_name ? config.inter_broker_listener_name : config.security_inter_broker_protocol);
-  if (const auto first = find_listener(listeners, named.empty() ? plaintext : named); first != listeners.end()) {
+  const std::string named = in_capitals(has_name ? config.inter_broker_listener_name
+                                                 : config.security_inter_broker_protocol);
+  if (const auto first = find_listener(listeners, named.empty() ? plaintext : named);
+      first != listeners.end()) {
     std::rotate(listeners.begin(), first, first + 1);
   } else if (!named.empty()) {
     return bad_listener(has_name ? "inter.broker.listener.name" : "security.inter.broker.protocol",
@@ -94,10 +105,13 @@ Result<Listeners> client_listeners(const BrokerConfig& config) {
 
 Result<ListenerConfig> named_controller_listener(const BrokerConfig& config) {
   Listeners listeners = TRY(all_listeners(config));
-  std::erase_if(listeners, [&](const ListenerConfig& listener) { return !is_controller_listener(config, listener); });
+  std::erase_if(listeners, [&](const ListenerConfig& listener) {
+    return !is_controller_listener(config, listener);
+  });
   if (listeners.size() == 1) return listeners.front();
-  return bad_listener("controller.listener.names",
-                      "expected the name of one of the listeners, got '" + config.controller_listener_names + "'");
+  return bad_listener(
+      "controller.listener.names",
+      "expected the name of one of the listeners, got '" + config.controller_listener_names + "'");
 }
 
 std::string controller_listener_name(const BrokerConfig& config) {
@@ -105,7 +119,8 @@ std::string controller_listener_name(const BrokerConfig& config) {
   return names.empty() ? "CONTROLLER" : in_capitals(names.front());
 }
 
-Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config, const std::string& listener) {
+Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config,
+                                                        const std::string& listener) {
   std::optional<protocol::SecurityProtocol> security = protocol::security_protocol_named(listener);
   const std::string map = in_capitals(config.listener_security_protocol_map);
   for (const std::string_view item : list_items(map)) {
@@ -114,28 +129,37 @@ Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& conf
     if (!named) {
       return bad_listener(
           "listener.security.protocol.map",
-          "expected NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" + std::string(item) + "'");
+          "expected NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got '" +
+              std::string(item) + "'");
     }
     if (pair[0] == listener) security = named;
   }
   if (security) return *security;
-  // An operator who has set up TLS or SASL must not get an open listener because the map lacks a name.
-  if (config.security.empty() || listener == controller_listener_name(config)) return protocol::SecurityProtocol::plaintext;
-  return bad_listener("listener.security.protocol.map", "it does not say which protocol " + listener + " has");
+  // An operator who has set up TLS or SASL must not get an open listener because the map lacks a
+  // name.
+  if (config.security.empty() || listener == controller_listener_name(config))
+    return protocol::SecurityProtocol::plaintext;
+  return bad_listener("listener.security.protocol.map",
+                      "it does not say which protocol " + listener + " has");
 }
 
 bool is_its_own_quorum(const BrokerConfig& config) {
-  if (config.controller_listener_names.empty() || !config.has_broker_role() || !config.has_controller_role()) return false;
-  const std::vector<std::string_view> servers = list_items(config.controller_quorum_bootstrap_servers);
+  if (config.controller_listener_names.empty() || !config.has_broker_role() ||
+      !config.has_controller_role())
+    return false;
+  const std::vector<std::string_view> servers =
+      list_items(config.controller_quorum_bootstrap_servers);
   if (servers.size() != 1) return false;
   // With a cluster id this is the first voter of a cluster that other nodes can join.
-  if (servers.front().starts_with(std::to_string(config.node_id) + "@")) return config.cluster_id.empty();
+  if (servers.front().starts_with(std::to_string(config.node_id) + "@"))
+    return config.cluster_id.empty();
   const Result<Endpoint> server = parse_endpoint(servers.front());
   if (!server) return false;
   const bool is_local = server->host == "localhost" || server->host == "127.0.0.1";
   const Result<ListenerConfig> own = named_controller_listener(config);
   if (!own) return is_local;
-  return *server == own->advertised || (is_local && (own->bound.port == server->port || own->bound.port == 0));
+  return *server == own->advertised ||
+         (is_local && (own->bound.port == server->port || own->bound.port == 0));
 }
 
 }  // namespace faultline

@@ -35,9 +35,11 @@ std::string controller_listener_name(const BrokerConfig& config);
 
 /// Looks up `listener`, a name in capitals, in listener.security.protocol.map. Errors:
 /// invalid_argument.
-Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config, const std::string& listener);
+Result<protocol::SecurityProtocol> security_protocol_of(const BrokerConfig& config,
+                                                        const std::string& listener);
 
-/// Whether the settings describe a single node in Kafka's way: it has both roles, and the quorum's only address is its own.
+/// Whether the settings describe a single node in Kafka's way: it has both roles, and the quorum's
+/// only address is its own.
 bool is_its_own_quorum(const BrokerConfig& config);
 
 }  // namespace faultline

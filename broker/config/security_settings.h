@@ -67,7 +67,8 @@ Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std:
 
 /// Returns the settings of a listener, or of one of its SASL mechanisms. The names are
 /// case-insensitive.
-SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener, std::string_view mechanism = {});
+SecuritySettings security_settings_of(const SecurityEntries& entries, std::string_view listener,
+                                      std::string_view mechanism = {});
 
 /// Returns whether `key` configures a listener's key store or trust store. Such a key may be set
 /// for one running broker.

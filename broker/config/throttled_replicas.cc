@@ -14,8 +14,10 @@ std::optional<ThrottledReplicas> ThrottledReplicas::parse(std::string_view text)
     if (item.empty()) continue;
     const std::size_t colon = item.find(':');
     if (colon == std::string_view::npos) return std::nullopt;
-    const Result<std::int64_t> partition = config_detail::parse_integer("partition", item.substr(0, colon), 0, INT32_MAX);
-    const Result<std::int64_t> broker = config_detail::parse_integer("broker", item.substr(colon + 1), 0, INT32_MAX);
+    const Result<std::int64_t> partition =
+        config_detail::parse_integer("partition", item.substr(0, colon), 0, INT32_MAX);
+    const Result<std::int64_t> broker =
+        config_detail::parse_integer("broker", item.substr(colon + 1), 0, INT32_MAX);
     if (!partition || !broker) return std::nullopt;
     replicas.named_.emplace(*partition, *broker);
   }

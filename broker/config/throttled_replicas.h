@@ -15,7 +15,9 @@ class ThrottledReplicas {
   /// Returns nothing if `text` is not a valid list.
   static std::optional<ThrottledReplicas> parse(std::string_view text);
 
-  bool contains(std::int32_t partition, std::int32_t broker) const { return all_ || named_.contains({partition, broker}); }
+  bool contains(std::int32_t partition, std::int32_t broker) const {
+    return all_ || named_.contains({partition, broker});
+  }
 
  private:
   bool all_ = false;

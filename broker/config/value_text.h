@@ -1,4 +1,5 @@
-// The values of settings that are more than a word or an integer: lists with commas, and decimal numbers.
+// The values of settings that are more than a word or an integer: lists with commas, and decimal
+// numbers.
 #pragma once
 
 #include <cstddef>

@@ -8,10 +8,12 @@ namespace faultline::controller {
 Outcome<> Controller::create_acl(const acl::Binding& binding) {
   TRY(acl::check(binding));
   if (level_of(image_, metadata::metadata_version) < metadata::metadata_version_of_security)
-    return ApiError(ErrorCode::unsupported_version, "ACLs can be created when all registered brokers are upgraded");
+    return ApiError(ErrorCode::unsupported_version,
+                    "ACLs can be created when all registered brokers are upgraded");
   if (image_.acls().contains(binding)) return {};
   if (image_.acls().size() >= config_.limits.acls)
-    return ApiError(ErrorCode::policy_violation, fmt::format("the cluster has {} ACLs, which is max.acls", config_.limits.acls));
+    return ApiError(ErrorCode::policy_violation,
+                    fmt::format("the cluster has {} ACLs, which is max.acls", config_.limits.acls));
   TRY(spend(1));
   Footprint growth;
   growth.add_acl(binding);
@@ -20,7 +22,8 @@ Outcome<> Controller::create_acl(const acl::Binding& binding) {
   return {};
 }
 
-std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(const std::vector<acl::Filter>& filters) {
+std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(
+    const std::vector<acl::Filter>& filters) {
   constexpr std::size_t candidates_per_effort = 100;
   const auto search = [&](const acl::Filter& filter) -> Outcome<std::vector<acl::Binding>> {
     TRY(acl::check(filter));
@@ -28,7 +31,8 @@ std::vector<Outcome<std::vector<acl::Binding>>> Controller::delete_acls(const st
     std::vector<acl::Binding> found = image_.acls().matching(filter);
     const Outcome<> allowed = spend(found.size());
     if (allowed) return found;
-    effort_ += found.size();  // The matches have already been copied, so the request may not search again.
+    // The matches have already been copied, so the request may not search again.
+    effort_ += found.size();
     return allowed.error();
   };
 

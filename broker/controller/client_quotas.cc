@@ -5,10 +5,12 @@
 
 namespace faultline::controller {
 
-Outcome<> Controller::alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes, bool validate_only) {
+Outcome<> Controller::alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes,
+                                          bool validate_only) {
   if (level_of(image_, metadata::metadata_version) < metadata::metadata_version_of_security) {
     return ApiError(ErrorCode::unsupported_version,
-                    fmt::format("quotas need metadata.version {}, which begins when all registered brokers are upgraded",
+                    fmt::format("quotas need metadata.version {}, which begins when all registered "
+                                "brokers are upgraded",
                                 metadata::metadata_version_of_security));
   }
   TRY(spend(changes.size()));

@@ -26,11 +26,13 @@ bool same_value(std::string_view key, const ConfigValues& a, const ConfigValues&
   return in_a->second == in_b->second;
 }
 
-Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope, const std::string& name) {
+Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope,
+                         const std::string& name) {
   if (scope == ConfigScope::topic) {
     if (image.topic(name) != nullptr) return {};
     TRY(metadata::check_topic_name(name));
-    return ApiError(ErrorCode::unknown_topic_or_partition, fmt::format("there is no topic '{}'", name));
+    return ApiError(ErrorCode::unknown_topic_or_partition,
+                    fmt::format("there is no topic '{}'", name));
   }
   if (scope == ConfigScope::group) {
     if (!name.empty() && name.size() <= INT16_MAX) return {};
@@ -40,19 +42,22 @@ Outcome<> check_position(const metadata::ClusterImage& image, ConfigScope scope,
   for (const auto& [id, broker] : image.brokers()) {
     if (std::to_string(id) == name) return {};
   }
-  return ApiError(ErrorCode::broker_id_not_registered, fmt::format("there is no broker '{}'", name));
+  return ApiError(ErrorCode::broker_id_not_registered,
+                  fmt::format("there is no broker '{}'", name));
 }
 
 // These settings decide which replicas are eligible. If a leader and the controller used different
 // minimum ISR sizes, the leader could commit records that no eligible replica has. KIP-966 removes
 // the per-broker settings for the same reason.
-Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits) {
+Outcome<> check_not_shared(ConfigScope scope, const std::string& name,
+                           const std::vector<ConfigEdit>& edits) {
   if (scope != ConfigScope::broker || name.empty()) return {};
   for (const ConfigEdit& edit : edits) {
     const bool shared = edit.key == minimum_key || edit.key == unclean_key;
     if (shared && edit.value.has_value()) {
-      return ApiError(ErrorCode::invalid_config,
-                      edit.key + " is the same for all brokers: set it for the cluster, or for a topic");
+      return ApiError(
+          ErrorCode::invalid_config,
+          edit.key + " is the same for all brokers: set it for the cluster, or for a topic");
     }
   }
   return {};
@@ -67,11 +72,12 @@ Outcome<> check_not_shared(ConfigScope scope, const std::string& name, const std
 // controller is elected.
 void Controller::begin_shared_settings() {
   if (image_.config(ConfigScope::broker, "").contains(minimum_key)) return;
-  decide(ConfigRecord{ConfigScope::broker, "", std::string(minimum_key), std::to_string(config_.default_min_insync_replicas)});
+  decide(ConfigRecord{ConfigScope::broker, "", std::string(minimum_key),
+                      std::to_string(config_.default_min_insync_replicas)});
 }
 
-Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits,
-                                   bool validate_only) {
+Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
+                                   const std::vector<ConfigEdit>& edits, bool validate_only) {
   TRY(check_position(image_, scope, name));
   TRY(check_not_shared(scope, name, edits));
   TRY(spend(1));
@@ -91,12 +97,14 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
   growth.add_settings(name, wanted);
   TRY(footprint_.check_growth(growth, config_.limits));
   if (scope == ConfigScope::broker && name.empty() && !wanted.contains(minimum_key)) {
-    return ApiError(ErrorCode::invalid_config,
-                    "min.insync.replicas of all brokers has no default to go back to: set it to another value");
+    return ApiError(
+        ErrorCode::invalid_config,
+        "min.insync.replicas of all brokers has no default to go back to: set it to another value");
   }
   if (validate_only) return {};
 
-  const bool concerns_leaders = !same_value(minimum_key, before, wanted) || !same_value(unclean_key, before, wanted);
+  const bool concerns_leaders =
+      !same_value(minimum_key, before, wanted) || !same_value(unclean_key, before, wanted);
   std::map<Uuid, std::int32_t> minimum_before;
   if (concerns_leaders && scope == ConfigScope::topic) {
     const Uuid id = image_.topic(name)->id;
@@ -120,7 +128,8 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name, c
 // elect.
 void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before) {
   const std::int32_t minimum = min_insync_replicas(topic);
-  const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;  // The partitions are copied, because each decision changes the image.
+  // The partitions are copied, because each decision changes the image.
+  const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;
   for (const PartitionRecord& partition : partitions) {
     const bool has_leader = partition.leader != metadata::no_broker;
     if (has_leader && minimum == minimum_before) continue;
@@ -136,7 +145,8 @@ void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before)
 // secret.
 void Controller::begin_producer_ids() {
   if (!image_.producer_ids().secret.is_zero() || config_.producer_id_secret.is_zero()) return;
-  decide(metadata::ProducerIdsRecord{image_.next_producer_id(), config_.producer_id_secret, image_.next_producer_id()});
+  decide(metadata::ProducerIdsRecord{image_.next_producer_id(), config_.producer_id_secret,
+                                     image_.next_producer_id()});
 }
 
 Outcome<ProducerIdBlock> Controller::allocate_producer_ids(BrokerId broker, BrokerEpoch epoch) {

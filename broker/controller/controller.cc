@@ -44,12 +44,14 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   for (const auto& [id, broker] : image_.brokers()) {
     if (broker.fenced) continue;
     const bool was_controller = config_.fast_failover && last && last->node == id;
-    sessions_.touch(id, was_controller ? std::max(last->heard, now - config_.session_timeout / 2) : now, 0);
+    sessions_.touch(
+        id, was_controller ? std::max(last->heard, now - config_.session_timeout / 2) : now, 0);
   }
   if (image_.features().empty()) begin_features();
   begin_shared_settings();
   begin_producer_ids();
-  next_balance_ = config_.leader_balance ? after(now, config_.leader_balance_interval) : no_deadline;
+  next_balance_ =
+      config_.leader_balance ? after(now, config_.leader_balance_interval) : no_deadline;
 }
 
 void Controller::resign() {
@@ -74,7 +76,8 @@ void Controller::decide(metadata::Record record) {
 Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerEpoch epoch) const {
   const BrokerRecord* found = image_.broker(broker);
   if (found == nullptr || found->broker_epoch != epoch) {
-    return ApiError(ErrorCode::stale_broker_epoch, fmt::format("broker {} has no registration with epoch {}", broker, epoch));
+    return ApiError(ErrorCode::stale_broker_epoch,
+                    fmt::format("broker {} has no registration with epoch {}", broker, epoch));
   }
   return found;
 }
@@ -83,9 +86,12 @@ Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerE
 // broker/config/broker_config.cc.
 std::int64_t Controller::flush_messages(const Uuid& topic, BrokerId broker) const {
   constexpr std::string_view default_key = "log.flush.interval.messages";
-  const std::int64_t of_all = number_in(image_.config(ConfigScope::broker, ""), default_key, config_.default_flush_messages);
-  const std::int64_t of_broker = number_in(image_.config(ConfigScope::broker, std::to_string(broker)), default_key, of_all);
-  return number_in(image_.config(ConfigScope::topic, image_.topic(topic)->name), "flush.messages", of_broker);
+  const std::int64_t of_all = number_in(image_.config(ConfigScope::broker, ""), default_key,
+                                        config_.default_flush_messages);
+  const std::int64_t of_broker =
+      number_in(image_.config(ConfigScope::broker, std::to_string(broker)), default_key, of_all);
+  return number_in(image_.config(ConfigScope::topic, image_.topic(topic)->name), "flush.messages",
+                   of_broker);
 }
 
 ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
@@ -93,10 +99,12 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
     const auto found = values.find("unclean.leader.election.enable");
     return found == values.end() ? fallback : found->second == "true";
   };
-  const bool of_all = flag_in(image_.config(ConfigScope::broker, ""), config_.default_unclean_election);
+  const bool of_all =
+      flag_in(image_.config(ConfigScope::broker, ""), config_.default_unclean_election);
   ElectionRules rules{image_};
   rules.min_insync_replicas = min_insync_replicas(partition.topic_id);
-  rules.unclean_allowed = flag_in(image_.config(ConfigScope::topic, image_.topic(partition.topic_id)->name), of_all);
+  rules.unclean_allowed =
+      flag_in(image_.config(ConfigScope::topic, image_.topic(partition.topic_id)->name), of_all);
   rules.eligible_leaders = config_.eligible_leaders;
   rules.compares_logs = config_.compares_logs;
   const TopicIdPartition id{partition.topic_id, partition.partition};
@@ -109,8 +117,10 @@ ElectionRules Controller::rules_of(const PartitionRecord& partition) const {
 
 std::int32_t Controller::min_insync_replicas(const Uuid& topic) const {
   constexpr std::string_view key = "min.insync.replicas";
-  const std::int64_t of_all = number_in(image_.config(ConfigScope::broker, ""), key, config_.default_min_insync_replicas);
-  return static_cast<std::int32_t>(number_in(image_.config(ConfigScope::topic, image_.topic(topic)->name), key, of_all));
+  const std::int64_t of_all =
+      number_in(image_.config(ConfigScope::broker, ""), key, config_.default_min_insync_replicas);
+  return static_cast<std::int32_t>(
+      number_in(image_.config(ConfigScope::topic, image_.topic(topic)->name), key, of_all));
 }
 
 void Controller::change(const PartitionRecord& partition, const PartitionChange& change) {
@@ -126,10 +136,12 @@ void Controller::change(const PartitionRecord& partition, const PartitionChange&
   // a log comparison becomes necessary, because a replica that reported earlier may still have been
   // following a leader.
   const bool logs_decide = needs_log_ends(*next) && !needs_log_ends(partition);
-  if (next->leader != metadata::no_broker || logs_decide) log_ends_.erase({next->topic_id, next->partition});
+  if (next->leader != metadata::no_broker || logs_decide)
+    log_ends_.erase({next->topic_id, next->partition});
   // A removed replica's log is deleted. If the replica is added again, it has a different log.
   if (const auto ends = log_ends_.find({next->topic_id, next->partition}); ends != log_ends_.end())
-    std::erase_if(ends->second, [&](const auto& end) { return !metadata::contains(next->replicas, end.first); });
+    std::erase_if(ends->second,
+                  [&](const auto& end) { return !metadata::contains(next->replicas, end.first); });
   decide(std::move(*next));
 }
 

@@ -42,11 +42,12 @@ namespace faultline::controller {
 
 struct ControllerConfig {
   std::string cluster_id;
-  Duration session_timeout{9s};  // A broker is fenced this long after its last heartbeat.
+  Duration session_timeout{9s};            // A broker is fenced this long after its last heartbeat.
   Duration leader_balance_interval{300s};  // leader.imbalance.check.interval.seconds
   bool leader_balance = true;              // auto.leader.rebalance.enable
   std::int32_t default_partitions = 1;     // num.partitions
-  std::int32_t default_replication = -1;  // The value of default.replication.factor. With -1, the factor depends on the number of brokers.
+  /// The value of default.replication.factor. With -1, the factor depends on the number of brokers.
+  std::int32_t default_replication = -1;
   std::int32_t default_min_insync_replicas = 1;
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
@@ -94,7 +95,8 @@ class Controller {
 
   // --- brokers (registration.cc, liveness.cc) ---
 
-  /// Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION (of a feature that the cluster has on),
+  /// Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION (of a feature that
+  /// the cluster has on),
   ///         DUPLICATE_BROKER_REGISTRATION (another process is alive as this broker).
   Outcome<BrokerEpoch> register_broker(Time now, const Registration& request);
   /// Errors: BROKER_ID_NOT_REGISTERED; INVALID_REQUEST (it is not fenced).
@@ -103,16 +105,19 @@ class Controller {
   Outcome<HeartbeatResult> heartbeat(Time now, const Heartbeat& request);
   /// Errors: STALE_BROKER_EPOCH, UNKNOWN_TOPIC_ID.
   Outcome<> report_log_end(const LogEndReport& report);
-  /// The process with this broker epoch has ended, so its session ends now. Does nothing if the broker has registered again.
+  /// The process with this broker epoch has ended, so its session ends now. Does nothing if the
+  /// broker has registered again.
   void departed(BrokerId broker, BrokerEpoch epoch);
-  /// Fences brokers whose session has ended, and gives preferred leaders their partitions back. Call it at next_deadline(). If
-  /// the call comes much later, this process has been paused, and the brokers' heartbeats are still waiting to be read.
+  /// Fences brokers whose session has ended, and gives preferred leaders their partitions back.
+  /// Call it at next_deadline(). If the call comes much later, this process has been paused, and
+  /// the brokers' heartbeats are still waiting to be read.
   void tick(Time now);
   Time next_deadline() const;
 
   // --- topics (topics.cc, configs.cc) ---
 
-  /// Errors: INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR,
+  /// Errors: INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS,
+  /// INVALID_REPLICATION_FACTOR,
   ///         INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG.
   Outcome<CreatedTopic> create_topic(const NewTopic& topic, bool validate_only);
   /// Errors: UNKNOWN_TOPIC_ID.
@@ -120,12 +125,13 @@ class Controller {
   /// `count` is the new total number of partitions.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
   /// INVALID_REPLICATION_FACTOR.
-  Outcome<> create_partitions(std::string_view topic, std::int32_t count, const std::vector<std::vector<BrokerId>>& assignment,
+  Outcome<> create_partitions(std::string_view topic, std::int32_t count,
+                              const std::vector<std::vector<BrokerId>>& assignment,
                               bool validate_only);
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, INVALID_CONFIG (also if a
   /// setting that must be set for all brokers would be unset there, or set for a single broker).
-  Outcome<> alter_config(metadata::ConfigScope scope, const std::string& name, const std::vector<ConfigEdit>& edits,
-                         bool validate_only);
+  Outcome<> alter_config(metadata::ConfigScope scope, const std::string& name,
+                         const std::vector<ConfigEdit>& edits, bool validate_only);
 
   // --- leaders and replicas (alter_partition.cc, reassignment.cc) ---
 
@@ -137,17 +143,21 @@ class Controller {
   /// Returns the currently configured value. A leader may still use an older value. Requires: the
   /// topic exists.
   std::int32_t min_insync_replicas(const Uuid& topic) const;
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE,
+  /// ELIGIBLE_LEADERS_NOT_AVAILABLE.
   Outcome<> elect_leader(const TopicIdPartition& partition, Election election);
   /// Moves the partition to `replicas`. If `replicas` is absent, cancels the move in progress.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NO_REASSIGNMENT_IN_PROGRESS.
-  Outcome<> reassign(const TopicIdPartition& partition, const std::optional<std::vector<BrokerId>>& replicas);
+  Outcome<> reassign(const TopicIdPartition& partition,
+                     const std::optional<std::vector<BrokerId>>& replicas);
 
   // --- users (users.cc) ---
 
   /// Applies all changes to one user's credentials, or none.
-  /// Errors: UNSUPPORTED_VERSION (an older broker is registered), UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM,
-  ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a deletion), POLICY_VIOLATION.
+  /// Errors: UNSUPPORTED_VERSION (an older broker is registered), UNACCEPTABLE_CREDENTIAL,
+  /// UNSUPPORTED_SASL_MECHANISM,
+  ///         DUPLICATE_RESOURCE (two changes of one credential), RESOURCE_NOT_FOUND (of a
+  ///         deletion), POLICY_VIOLATION.
   Outcome<> alter_user(const std::vector<CredentialChange>& changes);
 
   // --- ACLs (acls.cc) ---
@@ -157,7 +167,8 @@ class Controller {
   Outcome<> create_acl(const acl::Binding& binding);
   /// Returns the ACLs that each filter matched before this call. A filter can fail with
   /// INVALID_REQUEST.
-  std::vector<Outcome<std::vector<acl::Binding>>> delete_acls(const std::vector<acl::Filter>& filters);
+  std::vector<Outcome<std::vector<acl::Binding>>> delete_acls(
+      const std::vector<acl::Filter>& filters);
 
   // --- the rest (configs.cc, features.cc) ---
 
@@ -172,7 +183,8 @@ class Controller {
 
   /// Applies all changes or none. Requires: the changes come from quota::parse_changes().
   /// Errors: UNSUPPORTED_VERSION (metadata.version is too low).
-  Outcome<> alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes, bool validate_only);
+  Outcome<> alter_client_quotas(std::vector<metadata::ClientQuotaRecord> changes,
+                                bool validate_only);
 
  private:
   void decide(metadata::Record record);
@@ -191,7 +203,8 @@ class Controller {
   void notice_time(Time now);
   void end_session(BrokerId id);
   std::optional<LogState> reported_state(const TopicIdPartition& partition, BrokerId broker) const;
-  BrokerId longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const;
+  BrokerId longest_log(const TopicIdPartition& partition,
+                       const std::vector<BrokerId>& candidates) const;
   void fence(metadata::BrokerRecord broker);
   void unfence(metadata::BrokerRecord broker);
   void begin_shut_down(metadata::BrokerRecord broker);
@@ -205,11 +218,13 @@ class Controller {
   Outcome<> spend(std::size_t effort);
   /// Applying `edits` to `before` gives `wanted`. Errors: INVALID_CONFIG.
   Outcome<> check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
-                           const metadata::ConfigValues& before, const metadata::ConfigValues& wanted);
+                           const metadata::ConfigValues& before,
+                           const metadata::ConfigValues& wanted);
 
   // topics.cc
   /// `replication`: how many replicas each partition is to have.
-  Outcome<> check_assignment(const std::vector<std::vector<BrokerId>>& assignment, std::size_t replication) const;
+  Outcome<> check_assignment(const std::vector<std::vector<BrokerId>>& assignment,
+                             std::size_t replication) const;
   Outcome<std::vector<std::vector<BrokerId>>> replicas_of_new(const NewTopic& topic);
   void add_partition(const Uuid& topic, std::int32_t index, const std::vector<BrokerId>& replicas);
   Uuid new_topic_id();
@@ -227,7 +242,8 @@ class Controller {
   Outcome<> check_level(const FeatureUpdate& update) const;
 
   // alter_partition.cc
-  Outcome<std::vector<BrokerId>> eligible_isr(const AlterPartition& request, const PartitionRecord& partition) const;
+  Outcome<std::vector<BrokerId>> eligible_isr(const AlterPartition& request,
+                                              const PartitionRecord& partition) const;
 
   // Constant after construction.
   const ControllerConfig config_;
@@ -239,8 +255,9 @@ class Controller {
   std::vector<metadata::Record> decided_;
   std::int64_t decided_bytes_ = 0;
   std::size_t effort_ = 0;  // The effort spent since the last take_records().
-  Footprint footprint_;  // The footprint of image_.
-  mutable std::int64_t all_led_at_ = -1;  // The value of image_.applied() when all partitions were last found to have a leader.
+  Footprint footprint_;     // The footprint of image_.
+  /// The value of image_.applied() when all partitions were last found to have a leader.
+  mutable std::int64_t all_led_at_ = -1;
   Sessions sessions_;
   Time noticed_{};  // The time of the driver's last call.
   std::map<BrokerId, std::int64_t>

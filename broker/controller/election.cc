@@ -28,7 +28,8 @@ std::vector<BrokerId> united(std::vector<BrokerId> ids, const std::vector<Broker
 
 class Settlement {
  public:
-  Settlement(const PartitionRecord& before, const PartitionChange& change, const ElectionRules& rules)
+  Settlement(const PartitionRecord& before, const PartitionChange& change,
+             const ElectionRules& rules)
       : before_(before), change_(change), rules_(rules), next_(before) {}
 
   std::optional<PartitionRecord> run() {
@@ -46,28 +47,37 @@ class Settlement {
   }
 
  private:
-  bool present(BrokerId id) const { return contains(next_.replicas, id) && rules_.image.active(id); }
-  bool lost(BrokerId id) const { return contains(change_.lost_data, id) || contains(change_.lost_disk, id); }
+  bool present(BrokerId id) const {
+    return contains(next_.replicas, id) && rules_.image.active(id);
+  }
+  bool lost(BrokerId id) const {
+    return contains(change_.lost_data, id) || contains(change_.lost_disk, id);
+  }
   bool isr_is_large_enough() const {
     if (bug(bugs::kafka_0_8)) return !next_.isr.empty();
-    return next_.isr.size() >= replication::effective_min_isr(rules_.min_insync_replicas, next_.replicas.size());
+    return next_.isr.size() >=
+           replication::effective_min_isr(rules_.min_insync_replicas, next_.replicas.size());
   }
 
   void shrink_isr() {
     const auto keeps_data = [&](BrokerId id) { return contains(next_.replicas, id) && !lost(id); };
     // The members of a new ISR were checked when it was accepted. If the current ISR is kept, its
     // inactive brokers are removed.
-    next_.isr = change_.isr.has_value()
-                    ? filtered(*change_.isr, keeps_data)
-                    : filtered(before_.isr, [&](BrokerId id) { return keeps_data(id) && rules_.image.active(id); });
+    next_.isr = change_.isr.has_value() ? filtered(*change_.isr, keeps_data)
+                                        : filtered(before_.isr, [&](BrokerId id) {
+                                            return keeps_data(id) && rules_.image.active(id);
+                                          });
   }
 
   void find_eligible() {
     next_.elr.clear();
     next_.last_known_elr.clear();
     if (isr_is_large_enough()) return;
-    const std::vector<BrokerId> had_all = change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
-    const auto still_has_all = [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id); };
+    const std::vector<BrokerId> had_all =
+        change_.forget_elr ? before_.isr : united(before_.isr, before_.elr);
+    const auto still_has_all = [&](BrokerId id) {
+      return contains(next_.replicas, id) && !contains(next_.isr, id) && !lost(id);
+    };
     next_.elr = filtered(had_all, still_has_all);
     if (bug(bugs::kip_966)) trust_the_last();
     if (!rules_.eligible_leaders) trust_the_last();
@@ -75,7 +85,8 @@ class Settlement {
     // These replicas had all committed records, and nothing has been committed since. If no replica
     // has all records any more, it is worth waiting for the records that these replicas still have.
     const std::vector<BrokerId> worth_asking =
-        change_.ask_all ? next_.replicas : united(before_.last_known_elr, united(before_.elr, before_.isr));
+        change_.ask_all ? next_.replicas
+                        : united(before_.last_known_elr, united(before_.elr, before_.isr));
     next_.last_known_elr = filtered(worth_asking, [&](BrokerId id) {
       return contains(next_.replicas, id) && !contains(next_.isr, id) && !contains(next_.elr, id) &&
              !contains(change_.lost_disk, id);
@@ -87,7 +98,9 @@ class Settlement {
     if (!next_.isr.empty()) return;
     std::vector<BrokerId> last = before_.last_known_elr;
     if (last.empty() && !had_all.empty()) last = {had_all.front()};
-    next_.last_known_elr = filtered(last, [&](BrokerId id) { return contains(next_.replicas, id) && !contains(next_.elr, id); });
+    next_.last_known_elr = filtered(last, [&](BrokerId id) {
+      return contains(next_.replicas, id) && !contains(next_.elr, id);
+    });
   }
 
   // Before KIP-966, only the last member of the ISR may lead again, regardless of what has happened
@@ -95,21 +108,24 @@ class Settlement {
   void trust_the_last() {
     next_.elr.clear();
     if (!next_.isr.empty()) return;
-    next_.elr =
-        filtered(before_.isr.empty() ? before_.elr : before_.isr, [&](BrokerId id) { return contains(next_.replicas, id); });
+    next_.elr = filtered(before_.isr.empty() ? before_.elr : before_.isr,
+                         [&](BrokerId id) { return contains(next_.replicas, id); });
   }
 
   BrokerId clean_candidate() const {
     const std::vector<BrokerId>& candidates = next_.isr.empty() ? next_.elr : next_.isr;
-    const auto first = std::find_if(next_.replicas.begin(), next_.replicas.end(),
-                                    [&](BrokerId id) { return contains(candidates, id) && present(id); });
+    const auto first = std::find_if(next_.replicas.begin(), next_.replicas.end(), [&](BrokerId id) {
+      return contains(candidates, id) && present(id);
+    });
     return first == next_.replicas.end() ? no_broker : *first;
   }
 
   BrokerId unclean_candidate() const {
-    if (change_.elect_unclean != no_broker && present(change_.elect_unclean)) return change_.elect_unclean;
+    if (change_.elect_unclean != no_broker && present(change_.elect_unclean))
+      return change_.elect_unclean;
     if (!rules_.compares_logs && next_.elr.empty()) {
-      const auto last = std::ranges::find_if(next_.last_known_elr, [&](BrokerId id) { return present(id); });
+      const auto last =
+          std::ranges::find_if(next_.last_known_elr, [&](BrokerId id) { return present(id); });
       if (last != next_.last_known_elr.end()) return *last;
     }
 
@@ -121,7 +137,9 @@ class Settlement {
     // of an operator, who knows that the other replicas are lost.
     const bool asked_for = change_.election == Election::unclean;
     if (asked_for && present(rules_.longest_log)) return rules_.longest_log;
-    const auto established = [&](BrokerId id) { return present(id) && !contains(next_.adding, id); };
+    const auto established = [&](BrokerId id) {
+      return present(id) && !contains(next_.adding, id);
+    };
     if (established(rules_.longest_established)) return rules_.longest_established;
     auto first = std::ranges::find_if(next_.replicas, established);
     if (first == next_.replicas.end() && asked_for)
@@ -131,7 +149,8 @@ class Settlement {
 
   void elect() {
     const bool may_stay = contains(next_.isr, next_.leader);
-    const bool preferred = change_.election == Election::preferred && contains(next_.isr, next_.replicas.front());
+    const bool preferred =
+        change_.election == Election::preferred && contains(next_.isr, next_.replicas.front());
     if (preferred) {
       next_.leader = next_.replicas.front();
     } else if (!may_stay) {
@@ -151,7 +170,8 @@ class Settlement {
   // Handles the case that all replicas that last had every record have since lost their disks. A
   // replica that had fallen behind then has more records than they do.
   void ask_all_replicas() {
-    if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty()) next_.last_known_elr = next_.replicas;
+    if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty())
+      next_.last_known_elr = next_.replicas;
   }
 
   void elect_uncleanly() {
@@ -166,7 +186,8 @@ class Settlement {
 
   void number() {
     const bool replica_removed =
-        std::any_of(before_.replicas.begin(), before_.replicas.end(), [&](BrokerId id) { return !contains(next_.replicas, id); });
+        std::any_of(before_.replicas.begin(), before_.replicas.end(),
+                    [&](BrokerId id) { return !contains(next_.replicas, id); });
     if (next_.leader != before_.leader || replica_removed) ++next_.leader_epoch;
   }
 
@@ -178,7 +199,8 @@ class Settlement {
 
 }  // namespace
 
-std::optional<PartitionRecord> settle(const PartitionRecord& before, const PartitionChange& change, const ElectionRules& rules) {
+std::optional<PartitionRecord> settle(const PartitionRecord& before, const PartitionChange& change,
+                                      const ElectionRules& rules) {
   return Settlement(before, change, rules).run();
 }
 

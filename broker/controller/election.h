@@ -38,7 +38,9 @@ using metadata::PartitionRecord;
 enum class Election : std::uint8_t {
   online,  // Keeps the leader. If there is no leader, elects the first candidate in replica order.
   preferred,  // Elects the first replica if it is in the ISR.
-  unclean,  // Works like `online`. If there is no candidate, elects the active replica with the longest log, even if it lacks records.
+  /// Works like `online`. If there is no candidate, elects the active replica with the longest log,
+  /// even if it lacks records.
+  unclean,
 };
 
 struct ElectionRules {
@@ -48,15 +50,19 @@ struct ElectionRules {
   bool unclean_allowed = false;  // unclean.leader.election.enable
   // For an unclean election: the replicas with the longest logs, as far as that is known.
   BrokerId longest_log = no_broker;
-  BrokerId longest_established = no_broker;  // The replica with the longest log, ignoring replicas that are still being added.
-  bool eligible_leaders = true;  // If this is false, only the last member of the ISR may lead again, as in Kafka 3.
-  bool compares_logs = true;  // If this is false, the last leader leads again when the ISR and ELR are empty, as in Kafka 4.
+  /// The replica with the longest log, ignoring replicas that are still being added.
+  BrokerId longest_established = no_broker;
+  /// If this is false, only the last member of the ISR may lead again, as in Kafka 3.
+  bool eligible_leaders = true;
+  /// If this is false, the last leader leads again when the ISR and ELR are empty, as in Kafka 4.
+  bool compares_logs = true;
 };
 
 /// A change of a partition. Fields that are not set stay as they are.
 struct PartitionChange {
   std::optional<std::vector<BrokerId>> isr{};
-  std::vector<BrokerId> lost_data{};  // The replicas that may lack records that they have acknowledged.
+  /// The replicas that may lack records that they have acknowledged.
+  std::vector<BrokerId> lost_data{};
   std::vector<BrokerId> lost_disk{};  // The replicas that have lost all their records.
   /// It is unknown whether data or the whole disk was lost. If no other replica is left, all logs
   /// are compared.
@@ -67,17 +73,20 @@ struct PartitionChange {
   std::optional<bool> recovering{};
   bool forget_elr = false;  // The ELR is no longer valid, because min.insync.replicas has changed.
   Election election = Election::online;
-  BrokerId elect_unclean = no_broker;  // The replica to elect uncleanly. The records that it lacks are lost.
+  /// The replica to elect uncleanly. The records that it lacks are lost.
+  BrokerId elect_unclean = no_broker;
 };
 
-/// Whether the partition has no leader, and no replica is known to have all committed records: then only a comparison of the logs
-/// helps.
+/// Whether the partition has no leader, and no replica is known to have all committed records: then
+/// only a comparison of the logs helps.
 inline bool needs_log_ends(const PartitionRecord& partition) {
-  return partition.leader == no_broker && partition.isr.empty() && partition.elr.empty() && !partition.last_known_elr.empty();
+  return partition.leader == no_broker && partition.isr.empty() && partition.elr.empty() &&
+         !partition.last_known_elr.empty();
 }
 
 /// Returns the partition after `change`, with all rules applied, or nothing if the partition is
 /// unchanged.
-std::optional<PartitionRecord> settle(const PartitionRecord& before, const PartitionChange& change, const ElectionRules& rules);
+std::optional<PartitionRecord> settle(const PartitionRecord& before, const PartitionChange& change,
+                                      const ElectionRules& rules);
 
 }  // namespace faultline::controller

@@ -15,7 +15,8 @@ using metadata::FeatureRange;
 namespace {
 
 const FeatureRange* find(const std::vector<FeatureRange>& ranges, std::string_view name) {
-  const auto found = std::find_if(ranges.begin(), ranges.end(), [&](const FeatureRange& range) { return range.name == name; });
+  const auto found = std::find_if(ranges.begin(), ranges.end(),
+                                  [&](const FeatureRange& range) { return range.name == name; });
   return found == ranges.end() ? nullptr : &*found;
 }
 
@@ -53,51 +54,61 @@ void Controller::finish_upgrade() {
   const bool coordinators_begin = before < metadata::metadata_version_of_coordinators;
   std::vector<FeatureUpdate> updates{{own->name, known, LevelChange::up}};
   for (const FeatureRange& feature : config_.features) {
-    if (coordinators_begin && &feature != own) updates.push_back({feature.name, feature.max, LevelChange::up});
+    if (coordinators_begin && &feature != own)
+      updates.push_back({feature.name, feature.max, LevelChange::up});
   }
   if (!update_features(updates, false) || !coordinators_begin) return;
 
   for (const std::string_view topic : {metadata::offsets_topic, metadata::transactions_topic}) {
     if (image_.topic(topic) != nullptr)
-      decide(metadata::ConfigRecord{metadata::ConfigScope::topic, std::string(topic), "cleanup.policy", "compact"});
+      decide(metadata::ConfigRecord{metadata::ConfigScope::topic, std::string(topic),
+                                    "cleanup.policy", "compact"});
   }
 }
 
 Outcome<> Controller::check_level(const FeatureUpdate& update) const {
   const FeatureRange* known = find(config_.features, update.name);
   if (known == nullptr) {
-    return ApiError(ErrorCode::invalid_update_version, fmt::format("there is no feature '{}'", update.name));
+    return ApiError(ErrorCode::invalid_update_version,
+                    fmt::format("there is no feature '{}'", update.name));
   }
   if (!known->contains(update.level)) {
     return ApiError(ErrorCode::invalid_update_version,
-                    fmt::format("{} has levels {} to {}, not {}", update.name, known->min, known->max, update.level));
+                    fmt::format("{} has levels {} to {}, not {}", update.name, known->min,
+                                known->max, update.level));
   }
 
   for (const auto& [id, broker] : image_.brokers()) {
     if (!knows(broker.features, update)) {
-      return ApiError(ErrorCode::invalid_update_version,
-                      fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
+      return ApiError(
+          ErrorCode::invalid_update_version,
+          fmt::format("broker {} does not know level {} of {}", id, update.level, update.name));
     }
   }
 
   const std::int16_t level = level_of(image_, update.name);
-  const bool other_way = update.allowed == LevelChange::up ? update.level < level : update.level > level;
+  const bool other_way =
+      update.allowed == LevelChange::up ? update.level < level : update.level > level;
   if (other_way) {
     return ApiError(ErrorCode::invalid_update_version,
-                    fmt::format("{} is at level {}: level {} lies the other way", update.name, level, update.level));
+                    fmt::format("{} is at level {}: level {} lies the other way", update.name,
+                                level, update.level));
   }
   if (update.name == metadata::metadata_version && update.level < level) {
-    return ApiError(ErrorCode::invalid_update_version,
-                    "metadata.version cannot be lowered: logs may hold what older programs cannot read");
+    return ApiError(
+        ErrorCode::invalid_update_version,
+        "metadata.version cannot be lowered: logs may hold what older programs cannot read");
   }
   return {};
 }
 
-Outcome<> Controller::update_features(const std::vector<FeatureUpdate>& updates, bool validate_only) {
+Outcome<> Controller::update_features(const std::vector<FeatureUpdate>& updates,
+                                      bool validate_only) {
   std::set<std::string_view> named;
   for (const FeatureUpdate& update : updates) {
     if (!named.insert(update.name).second) {
-      return ApiError(ErrorCode::invalid_request, fmt::format("the request names {} more than once", update.name));
+      return ApiError(ErrorCode::invalid_request,
+                      fmt::format("the request names {} more than once", update.name));
     }
     TRY(check_level(update));
   }

@@ -17,22 +17,27 @@ std::int64_t partition_bytes(const std::vector<metadata::BrokerId>& replicas) {
   return fixed_record_bytes + 3 * std::int64_t{sizeof(metadata::BrokerId)} * std::ssize(replicas);
 }
 
-std::int64_t text_record_bytes(std::string_view name, std::string_view key = {}, std::string_view value = {}) {
+std::int64_t text_record_bytes(std::string_view name, std::string_view key = {},
+                               std::string_view value = {}) {
   return fixed_record_bytes + std::ssize(name) + std::ssize(key) + std::ssize(value);
 }
 
 // Brokers parse all values again at each metadata change, so values weigh more than their size.
-std::int64_t setting_weight(std::string_view resource, std::string_view key, std::string_view value) {
+std::int64_t setting_weight(std::string_view resource, std::string_view key,
+                            std::string_view value) {
   constexpr std::int64_t weight_of_value_byte = 16;
   return text_record_bytes(resource, key) + weight_of_value_byte * std::ssize(value);
 }
 
 std::int64_t credential_bytes(const metadata::ScramRecord& record) {
-  return text_record_bytes(record.user) + std::ssize(record.salt) + std::ssize(record.stored_key) + std::ssize(record.server_key);
+  return text_record_bytes(record.user) + std::ssize(record.salt) + std::ssize(record.stored_key) +
+         std::ssize(record.server_key);
 }
 
 // An ACL record has fewer numeric fields than other records.
-std::int64_t acl_bytes(const acl::Binding& binding) { return 16 + static_cast<std::int64_t>(binding.text_bytes()); }
+std::int64_t acl_bytes(const acl::Binding& binding) {
+  return 16 + static_cast<std::int64_t>(binding.text_bytes());
+}
 
 std::int64_t quota_bytes(const metadata::QuotaEntity& entity) {
   return fixed_record_bytes + static_cast<std::int64_t>(entity.name_bytes());
@@ -47,13 +52,18 @@ std::int64_t quota_weight(const metadata::QuotaEntity& entity) {
 }  // namespace
 
 std::int64_t record_bytes_max(const metadata::Record& record) {
-  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) return partition_bytes(partition->replicas);
-  if (const auto* topic = std::get_if<metadata::TopicRecord>(&record)) return text_record_bytes(topic->name);
+  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record))
+    return partition_bytes(partition->replicas);
+  if (const auto* topic = std::get_if<metadata::TopicRecord>(&record))
+    return text_record_bytes(topic->name);
   if (const auto* setting = std::get_if<metadata::ConfigRecord>(&record))
     return text_record_bytes(setting->name, setting->key, setting->value.value_or(""));
-  if (const auto* credential = std::get_if<metadata::ScramRecord>(&record)) return credential_bytes(*credential);
-  if (const auto* change = std::get_if<metadata::AclRecord>(&record)) return acl_bytes(change->binding);
-  if (const auto* quota = std::get_if<metadata::ClientQuotaRecord>(&record)) return quota_bytes(quota->entity);
+  if (const auto* credential = std::get_if<metadata::ScramRecord>(&record))
+    return credential_bytes(*credential);
+  if (const auto* change = std::get_if<metadata::AclRecord>(&record))
+    return acl_bytes(change->binding);
+  if (const auto* quota = std::get_if<metadata::ClientQuotaRecord>(&record))
+    return quota_bytes(quota->entity);
   return fixed_record_bytes;
 }
 
@@ -71,12 +81,15 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   }
   add_broker("");
   for (const auto& [id, broker] : image.brokers()) add_broker(std::to_string(id));
-  for (const auto& [name, credential] : image.scram_credentials()) all.weight_ += credential_bytes(credential);
+  for (const auto& [name, credential] : image.scram_credentials())
+    all.weight_ += credential_bytes(credential);
   for (const acl::Binding& binding : image.acls().matching({})) all.add_acl(binding);
   return all;
 }
 
-void Footprint::add_name(std::string_view topic, int times) { weight_ += times * text_record_bytes(topic); }
+void Footprint::add_name(std::string_view topic, int times) {
+  weight_ += times * text_record_bytes(topic);
+}
 
 // The only replica of a partition may be fenced and registered again in one decision.
 void Footprint::add_partition(const std::vector<metadata::BrokerId>& replicas, int times) {
@@ -85,22 +98,28 @@ void Footprint::add_partition(const std::vector<metadata::BrokerId>& replicas, i
   for (const metadata::BrokerId broker : replicas) replicas_[broker] += times;
 }
 
-void Footprint::add_settings(std::string_view resource, const metadata::ConfigValues& values, int times) {
+void Footprint::add_settings(std::string_view resource, const metadata::ConfigValues& values,
+                             int times) {
   for (const auto& [key, value] : values) weight_ += times * setting_weight(resource, key, value);
 }
 
 // One request may remove all ACLs, and may write at most half of the weight.
-void Footprint::add_acl(const acl::Binding& binding, int times) { weight_ += 2 * acl_bytes(binding) * times; }
+void Footprint::add_acl(const acl::Binding& binding, int times) {
+  weight_ += 2 * acl_bytes(binding) * times;
+}
 
-void Footprint::add_topic(const metadata::ClusterImage& image, const metadata::TopicImage& topic, int times) {
+void Footprint::add_topic(const metadata::ClusterImage& image, const metadata::TopicImage& topic,
+                          int times) {
   add_name(topic.name, times);
   add_settings(topic.name, image.config(metadata::ConfigScope::topic, topic.name), times);
-  for (const metadata::PartitionRecord& partition : topic.partitions) add_partition(partition.replicas, times);
+  for (const metadata::PartitionRecord& partition : topic.partitions)
+    add_partition(partition.replicas, times);
 }
 
 void Footprint::follow(const metadata::ClusterImage& image, const metadata::Record& record) {
   if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) {
-    if (const auto* old = image.partition(partition->topic_id, partition->partition)) add_partition(old->replicas, -1);
+    if (const auto* old = image.partition(partition->topic_id, partition->partition))
+      add_partition(old->replicas, -1);
     add_partition(partition->replicas);
   } else if (const auto* topic = std::get_if<metadata::TopicRecord>(&record)) {
     add_name(topic->name);
@@ -125,19 +144,22 @@ void Footprint::follow(const metadata::ClusterImage& image, const metadata::Reco
 
 Outcome<> Footprint::check_growth(const Footprint& growth, const MetadataLimits& limits) const {
   if (growth.partitions_ > 0 && partitions_ + growth.partitions_ > limits.partitions) {
-    return ApiError(ErrorCode::policy_violation, fmt::format("the cluster would have {} partitions; max.partitions is {}",
-                                                             partitions_ + growth.partitions_, limits.partitions));
+    return ApiError(ErrorCode::policy_violation,
+                    fmt::format("the cluster would have {} partitions; max.partitions is {}",
+                                partitions_ + growth.partitions_, limits.partitions));
   }
   for (const auto& [broker, more] : growth.replicas_) {
     const auto held = replicas_.find(broker);
     const std::int64_t then = more + (held == replicas_.end() ? 0 : held->second);
     if (more <= 0 || then <= limits.partitions_per_broker) continue;
-    return ApiError(ErrorCode::policy_violation,
-                    fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}", broker, then,
-                                limits.partitions_per_broker));
+    return ApiError(
+        ErrorCode::policy_violation,
+        fmt::format("broker {} would hold {} partitions; max.partitions.per.broker is {}", broker,
+                    then, limits.partitions_per_broker));
   }
   if (growth.weight_ <= 0 || weight_ + growth.weight_ <= limits.weight) return {};
-  return ApiError(ErrorCode::policy_violation, "the cluster's metadata are as large as they may be: delete topics or settings");
+  return ApiError(ErrorCode::policy_violation,
+                  "the cluster's metadata are as large as they may be: delete topics or settings");
 }
 
 }  // namespace faultline::controller

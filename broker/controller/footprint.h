@@ -1,4 +1,5 @@
-// Footprint: how much of the cluster's metadata clients have made, and how much they may make (docs/broker/resource-limits.md).
+// Footprint: how much of the cluster's metadata clients have made, and how much they may make
+// (docs/broker/resource-limits.md).
 //
 // One decision is one entry of the quorum's log. When brokers fail, a decision may rewrite each
 // partition once per replica, and cannot be refused. So a partition is given that weight when it is

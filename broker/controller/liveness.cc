@@ -16,7 +16,9 @@ using metadata::no_broker;
 
 namespace {
 
-TopicIdPartition id_of(const PartitionRecord& partition) { return {partition.topic_id, partition.partition}; }
+TopicIdPartition id_of(const PartitionRecord& partition) {
+  return {partition.topic_id, partition.partition};
+}
 
 }  // namespace
 
@@ -64,7 +66,9 @@ void Controller::unfence(BrokerRecord broker) {
   const BrokerId id = broker.broker_id;
   decide(std::move(broker));
   change_partitions(
-      [&](const PartitionRecord& partition) { return partition.leader == no_broker && contains(partition.replicas, id); },
+      [&](const PartitionRecord& partition) {
+        return partition.leader == no_broker && contains(partition.replicas, id);
+      },
       [](const PartitionRecord&) { return PartitionChange{}; });
 }
 
@@ -88,7 +92,8 @@ bool Controller::may_shut_down(BrokerId broker) {
 
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
-  if (all_led_at_ == image_.applied()) return {};  // This shortcut matters because every heartbeat calls this function.
+  // This shortcut matters because every heartbeat calls this function.
+  if (all_led_at_ == image_.applied()) return {};
 
   std::vector<TopicIdPartition> wanted;
   bool all_led = true;
@@ -96,8 +101,8 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
     for (const PartitionRecord& partition : topic.partitions) {
       all_led = all_led && partition.leader != no_broker;
       if (partition.leader != no_broker || !contains(partition.replicas, broker)) continue;
-      // An operator may decide not to wait for the replicas that have all records. Then the longest of the other logs is the
-      // best.
+      // An operator may decide not to wait for the replicas that have all records. Then the longest
+      // of the other logs is the best.
       const TopicIdPartition id = id_of(partition);
       const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
       const std::optional<LogState> known = reported_state(id, broker);
@@ -115,7 +120,8 @@ std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const
 // that any member has. Committed records may still be lost, so the election is unclean.
 Outcome<> Controller::report_log_end(const LogEndReport& report) {
   TRY(current_broker(report.broker_id, report.broker_epoch));
-  const PartitionRecord* partition = image_.partition(report.partition.topic_id, report.partition.partition);
+  const PartitionRecord* partition =
+      image_.partition(report.partition.topic_id, report.partition.partition);
   if (partition == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   if (partition->leader != no_broker || !contains(partition->replicas, report.broker_id)) return {};
 
@@ -125,8 +131,10 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
   LogReports reports;
   for (const BrokerId replica : partition->replicas) {
     if (image_.active(replica)) reports.active.push_back(replica);
-    if (const std::optional<LogState> state = reported_state(report.partition, replica)) reports.states.emplace(replica, *state);
-    reports.acknowledges_unsynced = reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
+    if (const std::optional<LogState> state = reported_state(report.partition, replica))
+      reports.states.emplace(replica, *state);
+    reports.acknowledges_unsynced =
+        reports.acknowledges_unsynced || flush_messages(partition->topic_id, replica) > 1;
   }
   if (!logs_may_be_compared(*partition, reports)) return {};
 
@@ -140,19 +148,23 @@ Outcome<> Controller::report_log_end(const LogEndReport& report) {
 
 /// Returns the state of an active broker's log, if the broker's current incarnation has reported
 /// it.
-std::optional<LogState> Controller::reported_state(const TopicIdPartition& partition, BrokerId broker) const {
+std::optional<LogState> Controller::reported_state(const TopicIdPartition& partition,
+                                                   BrokerId broker) const {
   const auto ends = log_ends_.find(partition);
   if (ends == log_ends_.end() || !image_.active(broker)) return std::nullopt;
   const auto end = ends->second.find(broker);
-  if (end == ends->second.end() || end->second.first != image_.broker(broker)->broker_epoch) return std::nullopt;
+  if (end == ends->second.end() || end->second.first != image_.broker(broker)->broker_epoch)
+    return std::nullopt;
   return end->second.second;
 }
 
 /// Returns the active candidate with the longest log, based on the reported log ends. The first
 /// candidate wins a tie. Returns no_broker if no replica has reported.
-BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::vector<BrokerId>& candidates) const {
+BrokerId Controller::longest_log(const TopicIdPartition& partition,
+                                 const std::vector<BrokerId>& candidates) const {
   if (!log_ends_.contains(partition)) return no_broker;
-  constexpr LogEnd unasked{-1, 1};  // A log that was not reported may have records, so it ranks above an empty log.
+  // A log that was not reported may have records, so it ranks above an empty log.
+  constexpr LogEnd unasked{-1, 1};
   BrokerId longest = no_broker;
   std::optional<LogEnd> most;
   for (const BrokerId candidate : candidates) {
@@ -165,8 +177,8 @@ BrokerId Controller::longest_log(const TopicIdPartition& partition, const std::v
   return longest;
 }
 
-// This process may have been paused for a session or longer. The brokers' heartbeats are then still waiting to be read, so their
-// sessions have not ended.
+// This process may have been paused for a session or longer. The brokers' heartbeats are then still
+// waiting to be read, so their sessions have not ended.
 void Controller::notice_time(Time now) {
   if (now > after(noticed_, config_.session_timeout / 2)) sessions_.renew_all(now);
   noticed_ = std::max(noticed_, now);

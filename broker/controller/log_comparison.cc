@@ -13,7 +13,9 @@ bool is_offline(const LogState& log) { return log.end.offset < 0 && log.torn; }
 
 bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogReports& reports) {
   const auto has_reported = [&](BrokerId replica) { return reports.states.contains(replica); };
-  const auto is_reachable = [&](BrokerId replica) { return has_reported(replica) && !is_offline(reports.states.at(replica)); };
+  const auto is_reachable = [&](BrokerId replica) {
+    return has_reported(replica) && !is_offline(reports.states.at(replica));
+  };
   if (!std::ranges::all_of(reports.active, has_reported)) return false;
   bool any_open = false;
   bool any_torn = false;
@@ -30,10 +32,12 @@ bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogR
   if (!any_torn && !damaged_up_to) return true;
 
   const bool members_are_majority = 2 * partition.last_known_elr.size() > partition.replicas.size();
-  if (!(any_open && members_are_majority) && !std::ranges::all_of(partition.replicas, is_reachable)) return false;
+  if (!(any_open && members_are_majority) && !std::ranges::all_of(partition.replicas, is_reachable))
+    return false;
   if (!damaged_up_to || (any_open && !reports.acknowledges_unsynced)) return true;
-  return std::ranges::any_of(
-      reports.states, [&](const auto& report) { return report.second.end.offset >= 0 && report.second.end >= *damaged_up_to; });
+  return std::ranges::any_of(reports.states, [&](const auto& report) {
+    return report.second.end.offset >= 0 && report.second.end >= *damaged_up_to;
+  });
 }
 
 }  // namespace faultline::controller

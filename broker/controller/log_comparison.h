@@ -25,9 +25,11 @@
 namespace faultline::controller {
 
 struct LogReports {
-  std::map<BrokerId, LogState> states;  // The log states that the current incarnations of active brokers have reported.
+  /// The log states that the current incarnations of active brokers have reported.
+  std::map<BrokerId, LogState> states;
   std::vector<BrokerId> active;  // The active replicas.
-  bool acknowledges_unsynced = false;  // Whether flush.messages is above 1. An open log may then lack any number of committed records.
+  /// Whether flush.messages is above 1. An open log may then lack any number of committed records.
+  bool acknowledges_unsynced = false;
 };
 
 bool logs_may_be_compared(const metadata::PartitionRecord& partition, const LogReports& reports);

@@ -30,7 +30,8 @@ class Planner {
         if (!leaving.contains(id)) continue;
         const std::optional<Id> to = best_target(index, id, leaving);
         if (!to && !(may_shrink && rows_[index].replicas.size() > 1))
-          return Error(Errc::invalid_argument, "no other serving broker can take a replica of " + to_string(*rows_[index].name));
+          return Error(Errc::invalid_argument, "no other serving broker can take a replica of " +
+                                                   to_string(*rows_[index].name));
         move(index, id, to);
       }
     }
@@ -44,7 +45,8 @@ class Planner {
       for (const Id from : donors) {
         if (!layout_.serving.contains(from) || rack_mates(index, from, from) == 0) continue;
         const std::optional<Id> to = best_target(index, from, {});
-        if (to && rack_mates(index, from, *to) < rack_mates(index, from, from)) move(index, from, to);
+        if (to && rack_mates(index, from, *to) < rack_mates(index, from, from))
+          move(index, from, to);
       }
     }
   }
@@ -76,7 +78,8 @@ class Planner {
     }
     for (bool passed = true; passed;) {
       Ids by_leaders(layout_.serving.begin(), layout_.serving.end());
-      std::ranges::sort(by_leaders, std::greater(), [&](Id id) { return std::pair(brokers_[id].leader_count, id); });
+      std::ranges::sort(by_leaders, std::greater(),
+                        [&](Id id) { return std::pair(brokers_[id].leader_count, id); });
       passed = std::ranges::any_of(by_leaders, [&](Id from) { return pass_leadership(from); });
     }
   }
@@ -103,7 +106,8 @@ class Planner {
     std::set<std::size_t> rows;
     std::vector<std::int64_t> of_topic;
     std::int64_t leader_count = 0;
-    std::set<std::size_t> may_give;  // The rows that this broker leads and whose leader may be changed.
+    // The rows that this broker leads and whose leader may be changed.
+    std::set<std::size_t> may_give;
   };
 
   static bool has(const Ids& ids, Id id) { return std::ranges::find(ids, id) != ids.end(); }
@@ -121,9 +125,11 @@ class Planner {
   }
 
   /// Counts the replicas in the rack of `to`, ignoring the replica on `from`.
-  std::int64_t rack_mates(std::size_t index, Id from, Id to, const std::set<Id>& leaving = {}) const {
-    return std::ranges::count_if(rows_[index].replicas,
-                                 [&](Id id) { return id != from && !leaving.contains(id) && rack_of(id) == rack_of(to); });
+  std::int64_t rack_mates(std::size_t index, Id from, Id to,
+                          const std::set<Id>& leaving = {}) const {
+    return std::ranges::count_if(rows_[index].replicas, [&](Id id) {
+      return id != from && !leaving.contains(id) && rack_of(id) == rack_of(to);
+    });
   }
 
   void count(std::size_t index, Id id, bool is_there) {
@@ -147,7 +153,9 @@ class Planner {
   }
 
   std::optional<Id> best_target(std::size_t index, Id from, const std::set<Id>& leaving) {
-    const auto cost = [&](Id id) { return std::tuple(rack_mates(index, from, id, leaving), load(id), of_topic(id, index)); };
+    const auto cost = [&](Id id) {
+      return std::tuple(rack_mates(index, from, id, leaving), load(id), of_topic(id, index));
+    };
     std::optional<Id> best;
     for (const Id id : layout_.serving) {
       if (!has(rows_[index].replicas, id) && (!best || cost(id) < cost(*best))) best = id;
@@ -163,8 +171,10 @@ class Planner {
     for (const std::size_t index : brokers_[from].rows) {
       const Row& row = rows_[index];
       if (has(row.replicas, to)) continue;
-      const std::pair cost(int{has(*row.before, from)} - int{has(*row.before, to)}, of_topic(to, index) - of_topic(from, index));
-      if ((best && cost >= least) || rack_mates(index, from, to) > rack_mates(index, from, from)) continue;
+      const std::pair cost(int{has(*row.before, from)} - int{has(*row.before, to)},
+                           of_topic(to, index) - of_topic(from, index));
+      if ((best && cost >= least) || rack_mates(index, from, to) > rack_mates(index, from, from))
+        continue;
       best = index;
       least = cost;
     }
@@ -182,7 +192,9 @@ class Planner {
         for (const Id id : rows_[index].replicas) {
           if (!layout_.serving.contains(id) || !reached_by.emplace(id, index).second) continue;
           queue.push_back(id);
-          if (brokers_[id].leader_count < (end ? brokers_[*end].leader_count : brokers_[from].leader_count - 1)) end = id;
+          if (brokers_[id].leader_count <
+              (end ? brokers_[*end].leader_count : brokers_[from].leader_count - 1))
+            end = id;
         }
       }
       if (!end) continue;
@@ -221,7 +233,8 @@ Assignment plan_balance(const ClusterLayout& layout) {
   return planner.changes();
 }
 
-Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving, bool may_shrink) {
+Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving,
+                              bool may_shrink) {
   for (const std::int32_t id : leaving) layout.serving.erase(id);
   Planner planner(layout);
   TRY(planner.drain(leaving, may_shrink));

@@ -2,8 +2,9 @@
 // brokers. A plan depends only on what any Kafka cluster tells its clients, and counts replicas,
 // not bytes.
 //
-// A plan keeps the number of each partition's replicas, and never lets a partition lie on fewer racks while a broker of another
-// rack could take its replica. A change of the preferred leader only reorders replicas, and copies nothing.
+// A plan keeps the number of each partition's replicas, and never lets a partition lie on fewer
+// racks while a broker of another rack could take its replica. A change of the preferred leader
+// only reorders replicas, and copies nothing.
 #pragma once
 
 #include <cstdint>
@@ -27,14 +28,16 @@ struct ClusterLayout {
   std::set<std::int32_t> serving;  // The brokers that can take replicas.
 };
 
-/// Spreads partitions over as many racks as they can have, and then evens out the replicas and the preferred leaders of the
-/// serving brokers. Replicas on other brokers stay. Returns: the partitions that change.
+/// Spreads partitions over as many racks as they can have, and then evens out the replicas and the
+/// preferred leaders of the serving brokers. Replicas on other brokers stay. Returns: the
+/// partitions that change.
 Assignment plan_balance(const ClusterLayout& layout);
 
 /// Replaces each replica on a broker in `leaving`, and moves no other replica. With `may_shrink`, a
 /// partition that is already on all other serving brokers loses the replica instead. Returns: the
 /// partitions that change.
 /// Errors: invalid_argument (a partition for which there is no broker).
-Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving, bool may_shrink);
+Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving,
+                              bool may_shrink);
 
 }  // namespace faultline::controller

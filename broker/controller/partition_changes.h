@@ -11,7 +11,8 @@ namespace faultline::controller {
 /// Applies the result of `make_change` to every partition for which `concerned` returns true.
 template <class Concerned, class MakeChange>
 void Controller::change_partitions(Concerned&& concerned, MakeChange&& make_change) {
-  std::vector<PartitionRecord> affected;  // The records are copied, because each decision changes the image.
+  /// The records are copied, because each decision changes the image.
+  std::vector<PartitionRecord> affected;
   for (const auto& [id, topic] : image_.topics()) {
     for (const PartitionRecord& partition : topic.partitions) {
       if (concerned(partition)) affected.push_back(partition);

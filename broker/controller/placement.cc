@@ -60,13 +60,17 @@ class Followers {
   std::vector<BrokerId> around(std::size_t leader) {
     std::vector<std::size_t> chosen;
     Counts in_rack(ring_.size());
-    Counts with_chosen(ring_.size());  // The number of partitions that each broker shares with the chosen brokers, or -1 if the broker is already chosen.
+    // The number of partitions that each broker shares with the chosen brokers, or -1 if the broker
+    // is already chosen.
+    Counts with_chosen(ring_.size());
     for (std::size_t position = 0; position < at_position_.size(); ++position) {
-      const std::size_t next = position == 0 ? leader : best(leader, position, in_rack, with_chosen);
+      const std::size_t next =
+          position == 0 ? leader : best(leader, position, in_rack, with_chosen);
       if (position == 1) ++successions_[leader][next];
       ++at_position_[position][next];
       ++in_rack[ring_[next].rack];
-      for (std::size_t other = 0; other < ring_.size(); ++other) with_chosen[other] += shared_[next][other];
+      for (std::size_t other = 0; other < ring_.size(); ++other)
+        with_chosen[other] += shared_[next][other];
       for (const std::size_t other : chosen) shared_[next][other] = ++shared_[other][next];
       chosen.push_back(next);
       for (const std::size_t taken : chosen) with_chosen[taken] = -1;
@@ -81,10 +85,12 @@ class Followers {
   using Counts = std::vector<std::int64_t>;
 
   // The first candidate after the leader in the ring wins a tie.
-  std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack, const Counts& with_chosen) const {
+  std::size_t best(std::size_t leader, std::size_t position, const Counts& in_rack,
+                   const Counts& with_chosen) const {
     const auto cost = [&](std::size_t index) {
       const std::int64_t load = at_position_[position][index];
-      const std::int64_t pairing = position == 1 ? successions_[leader][index] : with_chosen[index] + load;
+      const std::int64_t pairing =
+          position == 1 ? successions_[leader][index] : with_chosen[index] + load;
       return std::tuple(with_chosen[index] < 0, in_rack[ring_[index].rack], pairing, load);
     };
     std::size_t found = leader;
@@ -96,9 +102,11 @@ class Followers {
   }
 
   const std::vector<Seat>& ring_;
-  std::vector<Counts> successions_;  // Entry [a][b] counts the partitions led by broker a whose next leader is broker b.
+  // Entry [a][b] counts the partitions led by broker a whose next leader is broker b.
+  std::vector<Counts> successions_;
   std::vector<Counts> shared_;  // The number of partitions that each pair of brokers shares.
-  std::vector<Counts> at_position_;  // The number of times that each broker has each position in a replica list.
+  // The number of times that each broker has each position in a replica list.
+  std::vector<Counts> at_position_;
 };
 
 std::int32_t active_brokers(const metadata::ClusterImage& image) {
@@ -109,8 +117,8 @@ std::int32_t active_brokers(const metadata::ClusterImage& image) {
 
 /// Fills up `replicas` with inactive brokers from the racks that have the fewest replicas. Ties are
 /// broken round-robin.
-void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& replicas, std::size_t replication,
-                  std::size_t turn) {
+void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& replicas,
+                  std::size_t replication, std::size_t turn) {
   std::vector<const metadata::BrokerRecord*> left;
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker.active()) left.push_back(&broker);
@@ -119,7 +127,8 @@ void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& re
   std::map<std::optional<std::string>, int> in_rack;
   for (const BrokerId id : replicas) ++in_rack[image.broker(id)->rack];
   while (replicas.size() < replication) {
-    const auto best = std::ranges::min_element(left, {}, [&](const auto* broker) { return in_rack[broker->rack]; });
+    const auto best = std::ranges::min_element(
+        left, {}, [&](const auto* broker) { return in_rack[broker->rack]; });
     replicas.push_back((*best)->broker_id);
     ++in_rack[(*best)->rack];
     left.erase(best);
@@ -128,13 +137,17 @@ void add_inactive(const metadata::ClusterImage& image, std::vector<BrokerId>& re
 
 }  // namespace
 
-Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::ClusterImage& image, std::int32_t partitions,
-                                                           std::int32_t replication, RandomStream& random) {
+Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::ClusterImage& image,
+                                                           std::int32_t partitions,
+                                                           std::int32_t replication,
+                                                           RandomStream& random) {
   const std::int32_t active = active_brokers(image);
-  if (replication < 1 || static_cast<std::size_t>(replication) > image.brokers().size() || active == 0) {
-    return ApiError(ErrorCode::invalid_replication_factor,
-                    fmt::format("replication factor {} with {} registered brokers, {} of them active", replication,
-                                image.brokers().size(), active));
+  if (replication < 1 || static_cast<std::size_t>(replication) > image.brokers().size() ||
+      active == 0) {
+    return ApiError(
+        ErrorCode::invalid_replication_factor,
+        fmt::format("replication factor {} with {} registered brokers, {} of them active",
+                    replication, image.brokers().size(), active));
   }
   const std::vector<Seat> ring = ring_of(image, random);
   Followers followers(ring, static_cast<std::size_t>(std::min(replication, active)));
@@ -142,7 +155,8 @@ Outcome<std::vector<std::vector<BrokerId>>> place_replicas(const metadata::Clust
   for (std::size_t partition = 0; partition < placed.size(); ++partition) {
     std::vector<BrokerId>& replicas = placed[partition];
     replicas = followers.around(partition % ring.size());
-    if (replication > active) add_inactive(image, replicas, static_cast<std::size_t>(replication), partition);
+    if (replication > active)
+      add_inactive(image, replicas, static_cast<std::size_t>(replication), partition);
   }
   return placed;
 }

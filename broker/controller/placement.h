@@ -23,8 +23,10 @@
 namespace faultline::controller {
 
 /// Returns the replicas of `partitions` new partitions, each with its preferred leader first.
-/// Errors: INVALID_REPLICATION_FACTOR, if fewer than `replication` brokers are registered, or none is active.
-Outcome<std::vector<std::vector<metadata::BrokerId>>> place_replicas(const metadata::ClusterImage& image, std::int32_t partitions,
-                                                                     std::int32_t replication, RandomStream& random);
+/// Errors: INVALID_REPLICATION_FACTOR, if fewer than `replication` brokers are registered, or none
+/// is active.
+Outcome<std::vector<std::vector<metadata::BrokerId>>> place_replicas(
+    const metadata::ClusterImage& image, std::int32_t partitions, std::int32_t replication,
+    RandomStream& random);
 
 }  // namespace faultline::controller

@@ -13,25 +13,31 @@ namespace {
 
 std::vector<BrokerId> without(const std::vector<BrokerId>& ids, const std::vector<BrokerId>& gone) {
   std::vector<BrokerId> left;
-  std::copy_if(ids.begin(), ids.end(), std::back_inserter(left), [&](BrokerId id) { return !contains(gone, id); });
+  std::copy_if(ids.begin(), ids.end(), std::back_inserter(left),
+               [&](BrokerId id) { return !contains(gone, id); });
   return left;
 }
 
 }  // namespace
 
-bool reassigning(const PartitionRecord& partition) { return !partition.adding.empty() || !partition.removing.empty(); }
+bool reassigning(const PartitionRecord& partition) {
+  return !partition.adding.empty() || !partition.removing.empty();
+}
 
 std::vector<BrokerId> replicas_before_move(const PartitionRecord& partition) {
   return without(partition.replicas, partition.adding);
 }
 
-void complete_reassignment(const PartitionRecord& partition, std::int32_t min_insync_replicas, PartitionChange& change) {
+void complete_reassignment(const PartitionRecord& partition, std::int32_t min_insync_replicas,
+                           PartitionChange& change) {
   const std::vector<BrokerId> adding = change.adding.value_or(partition.adding);
   const std::vector<BrokerId> removing = change.removing.value_or(partition.removing);
   if (adding.empty() && removing.empty()) return;
-  const std::vector<BrokerId> replicas = without(change.replicas.value_or(partition.replicas), removing);
+  const std::vector<BrokerId> replicas =
+      without(change.replicas.value_or(partition.replicas), removing);
   const std::vector<BrokerId> isr = without(change.isr.value_or(partition.isr), removing);
-  const bool all_added = std::all_of(adding.begin(), adding.end(), [&](BrokerId id) { return contains(isr, id); });
+  const bool all_added =
+      std::all_of(adding.begin(), adding.end(), [&](BrokerId id) { return contains(isr, id); });
   const std::size_t enough = replication::effective_min_isr(min_insync_replicas, replicas.size());
   if (!all_added || isr.empty() || isr.size() < enough) return;
   change.replicas = replicas;
@@ -40,13 +46,15 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
   change.isr = isr;
 }
 
-Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<std::vector<BrokerId>>& replicas) {
+Outcome<> Controller::reassign(const TopicIdPartition& id,
+                               const std::optional<std::vector<BrokerId>>& replicas) {
   const PartitionRecord* found = image_.partition(id.topic_id, id.partition);
   if (found == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition);
   TRY(spend(1));
   const PartitionRecord partition = *found;
   const std::vector<BrokerId> present = replicas_before_move(partition);
-  if (!replicas.has_value() && !reassigning(partition)) return ApiError(ErrorCode::no_reassignment_in_progress);
+  if (!replicas.has_value() && !reassigning(partition))
+    return ApiError(ErrorCode::no_reassignment_in_progress);
   const std::vector<BrokerId> wanted = replicas.value_or(present);
   // When a move is cancelled, the old replicas are not checked. They may be lost, but that must not
   // prevent the cancellation.
@@ -65,12 +73,15 @@ Outcome<> Controller::reassign(const TopicIdPartition& id, const std::optional<s
   // If the ISR is empty, the eligible replicas have all records. If the ELR is empty too, any
   // member of the last known ELR may have the longest log.
   const std::vector<BrokerId>& complete = partition.isr.empty() ? partition.elr : partition.isr;
-  const bool kept = complete.empty() ? std::all_of(partition.last_known_elr.begin(), partition.last_known_elr.end(), stays)
+  const bool kept = complete.empty() ? std::all_of(partition.last_known_elr.begin(),
+                                                   partition.last_known_elr.end(), stays)
                                      : std::any_of(complete.begin(), complete.end(), stays);
   if (!kept) {
-    return ApiError(ErrorCode::invalid_replica_assignment, "a replica that may be the only one with everything would go");
+    return ApiError(ErrorCode::invalid_replica_assignment,
+                    "a replica that may be the only one with everything would go");
   }
-  // Replicas that an earlier move was adding, and that are not wanted any more, are removed at once.
+  // Replicas that an earlier move was adding, and that are not wanted any more, are removed at
+  // once.
   std::vector<BrokerId> isr_left;
   std::copy_if(partition.isr.begin(), partition.isr.end(), std::back_inserter(isr_left), stays);
   move.isr = isr_left;

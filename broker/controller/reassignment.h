@@ -1,4 +1,5 @@
-// Moving a partition to other brokers (KIP-455): first the new replicas are added and catch up, then the old ones go.
+// Moving a partition to other brokers (KIP-455): first the new replicas are added and catch up,
+// then the old ones go.
 //
 // During a move, `replicas` holds both the new and the old replicas, with the target replicas
 // first. The move is complete when all added replicas are in the ISR, and the ISR still has its
@@ -19,6 +20,7 @@ std::vector<BrokerId> replicas_before_move(const PartitionRecord& partition);
 
 /// If the reassignment is complete after `change` (its ISR, replicas, adding, removing), adds the
 /// completion to `change`.
-void complete_reassignment(const PartitionRecord& partition, std::int32_t min_insync_replicas, PartitionChange& change);
+void complete_reassignment(const PartitionRecord& partition, std::int32_t min_insync_replicas,
+                           PartitionChange& change);
 
 }  // namespace faultline::controller

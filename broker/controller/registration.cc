@@ -1,4 +1,5 @@
-// Registration: a broker sends its identity and the logs that may lack records, and gets an epoch for this incarnation.
+// Registration: a broker sends its identity and the logs that may lack records, and gets an epoch
+// for this incarnation.
 //
 // A new incarnation starts fenced. It does not lead any of its former partitions, even briefly,
 // until it has replayed its own registration. Otherwise, after a fast restart, it could continue in
@@ -21,7 +22,8 @@ namespace {
 
 Outcome<> check_directories(const metadata::ClusterImage& image, const Registration& request) {
   const std::set<Uuid> directories(request.directories.begin(), request.directories.end());
-  if (directories.empty() || directories.size() != request.directories.size() || directories.contains(Uuid{})) {
+  if (directories.empty() || directories.size() != request.directories.size() ||
+      directories.contains(Uuid{})) {
     return ApiError(ErrorCode::invalid_registration, "a broker names its directories, each once");
   }
   for (const auto& [id, broker] : image.brokers()) {
@@ -39,11 +41,13 @@ Outcome<> check_directories(const metadata::ClusterImage& image, const Registrat
 // A broker that does not know the cluster's feature levels could not read what the others write.
 Outcome<> check_features(const metadata::ClusterImage& image, const Registration& request) {
   for (const auto& [name, level] : image.features()) {
-    const auto range = std::find_if(request.features.begin(), request.features.end(),
-                                    [&feature = name](const metadata::FeatureRange& known) { return known.name == feature; });
+    const auto range = std::find_if(
+        request.features.begin(), request.features.end(),
+        [&feature = name](const metadata::FeatureRange& known) { return known.name == feature; });
     if (range == request.features.end() || !range->contains(level)) {
-      return ApiError(ErrorCode::unsupported_version,
-                      fmt::format("the cluster is at {} {}, which the broker does not know", name, level));
+      return ApiError(
+          ErrorCode::unsupported_version,
+          fmt::format("the cluster is at {} {}, which the broker does not know", name, level));
     }
   }
   return {};
@@ -53,10 +57,12 @@ Outcome<> check_features(const metadata::ClusterImage& image, const Registration
 
 Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& request) {
   if (request.cluster_id != config_.cluster_id) {
-    return ApiError(ErrorCode::inconsistent_cluster_id,
-                    fmt::format("this is cluster {}, not {}", config_.cluster_id, request.cluster_id));
+    return ApiError(
+        ErrorCode::inconsistent_cluster_id,
+        fmt::format("this is cluster {}, not {}", config_.cluster_id, request.cluster_id));
   }
-  if (request.broker_id < 0) return ApiError(ErrorCode::invalid_registration, "a broker's id is not negative");
+  if (request.broker_id < 0)
+    return ApiError(ErrorCode::invalid_registration, "a broker's id is not negative");
   TRY(check_directories(image_, request));
   TRY(check_features(image_, request));
   notice_time(now);
@@ -66,10 +72,12 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   // the earlier process is dead. But a request from the earlier process may still arrive
   // afterwards. If a clock has been set back, these two cases look the same, and the session
   // decides.
-  const bool succeeds = known != nullptr && known->directories == request.directories && request.incarnation > known->incarnation;
+  const bool succeeds = known != nullptr && known->directories == request.directories &&
+                        request.incarnation > known->incarnation;
   // A copy of the directory has its own lock. So a broker that sends heartbeats can only be
   // replaced by a process at the same address.
-  const bool may_be_copy = succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
+  const bool may_be_copy =
+      succeeds && known->endpoints != request.endpoints && sessions_.applied(request.broker_id) > 0;
   const bool is_rival = !again && (!succeeds || may_be_copy) && known != nullptr;
   if (is_rival && sessions_.alive(request.broker_id, now)) {
     return ApiError(ErrorCode::duplicate_broker_registration,
@@ -77,7 +85,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   }
   // Kafka accepts a new incarnation only after it has fenced the previous incarnation.
   if (!config_.fast_failover && !again && known != nullptr && !known->fenced)
-    return ApiError(ErrorCode::duplicate_broker_registration, fmt::format("broker {} has a session", request.broker_id));
+    return ApiError(ErrorCode::duplicate_broker_registration,
+                    fmt::format("broker {} has a session", request.broker_id));
 
   BrokerRecord record = again ? *known : BrokerRecord{};
   record.broker_id = request.broker_id;
@@ -91,7 +100,8 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
     return record.broker_epoch;
   }
 
-  const std::optional<BrokerRecord> before = known == nullptr ? std::nullopt : std::optional(*known);
+  const std::optional<BrokerRecord> before =
+      known == nullptr ? std::nullopt : std::optional(*known);
   record.broker_epoch = image_.applied();
   record.fenced = true;
   // Known bug: the new incarnation continues in the leader epochs of the old incarnation.
@@ -103,12 +113,14 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
   shut_downs_.erase(request.broker_id);
   change_partitions(
       [&](const PartitionRecord& partition) {
-        return contains(partition.isr, record.broker_id) || contains(partition.elr, record.broker_id) ||
+        return contains(partition.isr, record.broker_id) ||
+               contains(partition.elr, record.broker_id) ||
                contains(partition.last_known_elr, record.broker_id);
       },
       [&](const PartitionRecord& partition) {
         PartitionChange change;
-        if (!before.has_value()) {  // The broker was unregistered, so its earlier directories are unknown.
+        // The broker was unregistered, so its earlier directories are unknown.
+        if (!before.has_value()) {
           change.lost_data = {record.broker_id};
           change.ask_all = true;
         } else if (before->directories != request.directories) {
@@ -127,8 +139,10 @@ Outcome<BrokerEpoch> Controller::register_broker(Time now, const Registration& r
 bool Controller::may_have_lost_data(const Registration& request, const BrokerRecord& before,
                                     const PartitionRecord& partition) const {
   const TopicIdPartition id{partition.topic_id, partition.partition};
-  if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end()) return true;
-  const bool is_torn = request.all_torn || std::ranges::find(request.torn, id) != request.torn.end();
+  if (std::find(request.damaged.begin(), request.damaged.end(), id) != request.damaged.end())
+    return true;
+  const bool is_torn =
+      request.all_torn || std::ranges::find(request.torn, id) != request.torn.end();
   if (is_torn && partition.replicas.size() > 1) return true;
   const bool clean = request.previous_epoch == before.broker_epoch;
   const bool acknowledges_unsynced = flush_messages(partition.topic_id, request.broker_id) > 1;
@@ -138,9 +152,11 @@ bool Controller::may_have_lost_data(const Registration& request, const BrokerRec
 Outcome<> Controller::unregister_broker(BrokerId broker) {
   const BrokerRecord* known = image_.broker(broker);
   if (known == nullptr) {
-    return ApiError(ErrorCode::broker_id_not_registered, fmt::format("broker {} is not registered", broker));
+    return ApiError(ErrorCode::broker_id_not_registered,
+                    fmt::format("broker {} is not registered", broker));
   }
-  if (!known->fenced) return ApiError(ErrorCode::invalid_request, fmt::format("broker {} is alive", broker));
+  if (!known->fenced)
+    return ApiError(ErrorCode::invalid_request, fmt::format("broker {} is alive", broker));
   decide(metadata::RemoveBrokerRecord{broker});
   sessions_.end(broker);
   return {};

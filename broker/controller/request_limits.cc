@@ -13,12 +13,16 @@ constexpr std::size_t effort_max = 10'000;
 // have meant.
 constexpr std::size_t effort_of_bad_setting = 100;
 constexpr std::size_t value_bytes_per_effort = 128;
-// The last step of a request may write each partition once more, which is at most half of MetadataLimits::weight.
+// The last step of a request may write each partition once more, which is at most half of
+// MetadataLimits::weight.
 constexpr std::int64_t decided_bytes_max = 4 << 20;
 
-bool needs_upgrade(const metadata::ClusterImage& image, metadata::ConfigScope scope, const ConfigEdit& edit) {
-  if (level_of(image, metadata::metadata_version) >= metadata::metadata_version_of_coordinators) return false;
-  return scope == metadata::ConfigScope::group || (edit.key.ends_with("cleanup.policy") && edit.value && edit.value != "delete");
+bool needs_upgrade(const metadata::ClusterImage& image, metadata::ConfigScope scope,
+                   const ConfigEdit& edit) {
+  if (level_of(image, metadata::metadata_version) >= metadata::metadata_version_of_coordinators)
+    return false;
+  return scope == metadata::ConfigScope::group ||
+         (edit.key.ends_with("cleanup.policy") && edit.value && edit.value != "delete");
 }
 
 }  // namespace
@@ -27,23 +31,29 @@ Outcome<> Controller::spend(std::size_t effort) {
   if (effort_ + effort > effort_max || decided_bytes_ > decided_bytes_max) {
     return ApiError(
         ErrorCode::policy_violation,
-        fmt::format("one request makes at most {} partitions or changes: ask for the others in another one", effort_max));
+        fmt::format(
+            "one request makes at most {} partitions or changes: ask for the others in another one",
+            effort_max));
   }
   effort_ += effort;
   return {};
 }
 
-Outcome<> Controller::check_settings(metadata::ConfigScope scope, const std::vector<ConfigEdit>& edits,
-                                     const metadata::ConfigValues& before, const metadata::ConfigValues& wanted) {
+Outcome<> Controller::check_settings(metadata::ConfigScope scope,
+                                     const std::vector<ConfigEdit>& edits,
+                                     const metadata::ConfigValues& before,
+                                     const metadata::ConfigValues& wanted) {
   const auto check = [&]() -> Outcome<> {
     for (const ConfigEdit& edit : edits) {
       if (!edit.value && !before.contains(edit.key)) TRY(config_.check_config_key(scope, edit.key));
       if (needs_upgrade(image_, scope, edit))
-        return ApiError(ErrorCode::invalid_config,
-                        "groups, transactions and compaction begin when all registered brokers are upgraded");
+        return ApiError(
+            ErrorCode::invalid_config,
+            "groups, transactions and compaction begin when all registered brokers are upgraded");
       if (!edit.value || edit.value->size() <= config_.limits.config_value_bytes) continue;
-      return ApiError(ErrorCode::invalid_config, fmt::format("{}: a value of {} bytes; max.config.value.bytes is {}", edit.key,
-                                                             edit.value->size(), config_.limits.config_value_bytes));
+      return ApiError(ErrorCode::invalid_config,
+                      fmt::format("{}: a value of {} bytes; max.config.value.bytes is {}", edit.key,
+                                  edit.value->size(), config_.limits.config_value_bytes));
     }
     return config_.check_config(scope, wanted);
   };

@@ -27,18 +27,21 @@ struct Registration {
   /// The epoch of the previous incarnation, if it shut down cleanly: it synced everything, and then
   /// recorded its epoch.
   BrokerEpoch previous_epoch = metadata::no_broker_epoch;
-  /// Logs that may lack acknowledged records: they cannot be opened, a sync has failed, or they end below their noted watermark.
+  /// Logs that may lack acknowledged records: they cannot be opened, a sync has failed, or they end
+  /// below their noted watermark.
   std::vector<TopicIdPartition> damaged;
   /// Logs whose tail was cut off by recovery because it looked like an interrupted write. Damage
   /// can look the same.
   std::vector<TopicIdPartition> torn{};
-  /// The broker has lost the record of how long its logs were, so any of them may have lost its end, or be gone.
+  /// The broker has lost the record of how long its logs were, so any of them may have lost its
+  /// end, or be gone.
   bool all_torn = false;
 };
 
 /// What the current controller observed of the previous controller while following it.
 struct LastController {
-  BrokerId node = metadata::no_broker;  // The node id of the controller's process, which may also be a broker.
+  /// The node id of the controller's process, which may also be a broker.
+  BrokerId node = metadata::no_broker;
   Time heard;
 };
 
@@ -54,14 +57,15 @@ struct HeartbeatResult {
   bool caught_up = false;  // Whether the broker has replayed its own registration.
   bool fenced = true;
   bool may_shut_down = false;
-  /// Partitions of which no replica is known to have all records: the broker has to report the ends of its logs.
+  /// Partitions of which no replica is known to have all records: the broker has to report the ends
+  /// of its logs.
   std::vector<TopicIdPartition> log_ends_wanted;
 };
 
 /// The end of a log, which is used to choose the longest log.
 struct LogEnd {
   std::int32_t leader_epoch = -1;  // The epoch of the log's last batch.
-  std::int64_t offset = 0;  // The offset is -1 if no log could be opened.
+  std::int64_t offset = 0;         // The offset is -1 if no log could be opened.
 
   auto operator<=>(const LogEnd&) const = default;
 };
@@ -115,7 +119,7 @@ struct ConfigEdit {
 
 struct NewTopic {
   std::string name;
-  std::int32_t partitions = -1;  // The value -1 selects the default.
+  std::int32_t partitions = -1;   // The value -1 selects the default.
   std::int32_t replication = -1;  // The value -1 selects the default.
   /// an alternative to `partitions` and `replication`
   std::vector<std::vector<BrokerId>> assignment;

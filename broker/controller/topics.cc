@@ -23,35 +23,43 @@ constexpr std::size_t usual_replication = 3;
 
 Outcome<> check_partition_count(std::int64_t count) {
   if (count >= 1 && count <= partitions_max) return {};
-  return ApiError(ErrorCode::invalid_partitions, fmt::format("a topic has 1 to {} partitions, not {}", partitions_max, count));
+  return ApiError(ErrorCode::invalid_partitions,
+                  fmt::format("a topic has 1 to {} partitions, not {}", partitions_max, count));
 }
 
 Outcome<> check_new_name(const metadata::ClusterImage& image, const std::string& name) {
   TRY(metadata::check_topic_name(name));
-  if (name == metadata::metadata_log_name) return ApiError(ErrorCode::invalid_request, name + " is the name of the metadata log");
+  if (name == metadata::metadata_log_name)
+    return ApiError(ErrorCode::invalid_request, name + " is the name of the metadata log");
   const TopicImage* similar = image.similar_topic(name);
   if (similar == nullptr) return {};
-  if (similar->name == name) return ApiError(ErrorCode::topic_already_exists, fmt::format("there is a topic '{}'", name));
+  if (similar->name == name)
+    return ApiError(ErrorCode::topic_already_exists, fmt::format("there is a topic '{}'", name));
   return ApiError(ErrorCode::invalid_topic_exception,
                   fmt::format("'{}' and '{}' differ only in '.' and '_'", name, similar->name));
 }
 
 }  // namespace
 
-Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>& assignment, std::size_t replication) const {
+Outcome<> Controller::check_assignment(const std::vector<std::vector<BrokerId>>& assignment,
+                                       std::size_t replication) const {
   for (const std::vector<BrokerId>& replicas : assignment) {
     const std::set<BrokerId> distinct(replicas.begin(), replicas.end());
-    const bool registered =
-        std::all_of(replicas.begin(), replicas.end(), [&](BrokerId id) { return image_.broker(id) != nullptr; });
+    const bool registered = std::all_of(replicas.begin(), replicas.end(),
+                                        [&](BrokerId id) { return image_.broker(id) != nullptr; });
     if (replicas.empty() || distinct.size() != replicas.size() || !registered) {
-      return ApiError(ErrorCode::invalid_replica_assignment, "replicas are distinct, registered brokers, one at least");
+      return ApiError(ErrorCode::invalid_replica_assignment,
+                      "replicas are distinct, registered brokers, one at least");
     }
     if (replicas.size() != replication) {
       return ApiError(ErrorCode::invalid_replica_assignment,
-                      fmt::format("all partitions have equally many replicas: {}, not {}", replication, replicas.size()));
+                      fmt::format("all partitions have equally many replicas: {}, not {}",
+                                  replication, replicas.size()));
     }
-    if (std::none_of(replicas.begin(), replicas.end(), [&](BrokerId id) { return image_.active(id); })) {
-      return ApiError(ErrorCode::invalid_replica_assignment, "none of the replicas' brokers is active");
+    if (std::none_of(replicas.begin(), replicas.end(),
+                     [&](BrokerId id) { return image_.active(id); })) {
+      return ApiError(ErrorCode::invalid_replica_assignment,
+                      "none of the replicas' brokers is active");
     }
   }
   return {};
@@ -68,11 +76,13 @@ Outcome<std::vector<std::vector<BrokerId>>> Controller::replicas_of_new(const Ne
     return topic.assignment;
   }
   const std::int32_t count = topic.partitions == -1 ? config_.default_partitions : topic.partitions;
-  std::int32_t replication = topic.replication == -1 ? config_.default_replication : topic.replication;
+  std::int32_t replication =
+      topic.replication == -1 ? config_.default_replication : topic.replication;
   // Brokers that are down count too. Otherwise a topic that is created during a restart would
   // permanently have fewer replicas.
   if (replication == -1)
-    replication = static_cast<std::int32_t>(std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
+    replication = static_cast<std::int32_t>(
+        std::clamp<std::size_t>(image_.brokers().size(), 1, usual_replication));
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count)));
   return place_replicas(image_, count, replication, random_);
@@ -86,8 +96,11 @@ bool Controller::serves_coordinators(std::string_view topic) const {
 // An operator may create a coordinator's internal topic explicitly, to choose its replicas. The
 // topic must be compacted, because retention would remove offsets that are still in use.
 Outcome<> Controller::keep_compacted(std::string_view topic, ConfigValues& values) const {
-  if (!serves_coordinators(topic) || values.try_emplace("cleanup.policy", "compact").first->second == "compact") return {};
-  return ApiError(ErrorCode::invalid_config, fmt::format("the cleanup.policy of {} is 'compact'", topic));
+  if (!serves_coordinators(topic) ||
+      values.try_emplace("cleanup.policy", "compact").first->second == "compact")
+    return {};
+  return ApiError(ErrorCode::invalid_config,
+                  fmt::format("the cleanup.policy of {} is 'compact'", topic));
 }
 
 Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool validate_only) {
@@ -108,16 +121,20 @@ Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool valid
   TRY(footprint_.check_growth(growth, config_.limits));
 
   const Uuid id = new_topic_id();
-  const CreatedTopic created{id, static_cast<std::int32_t>(placed.size()), static_cast<std::int32_t>(placed.front().size())};
+  const CreatedTopic created{id, static_cast<std::int32_t>(placed.size()),
+                             static_cast<std::int32_t>(placed.front().size())};
   if (validate_only) return created;
 
   decide(metadata::TopicRecord{id, topic.name});
-  for (const auto& [key, value] : values) decide(ConfigRecord{ConfigScope::topic, topic.name, key, value});
-  for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, static_cast<std::int32_t>(i), placed[i]);
+  for (const auto& [key, value] : values)
+    decide(ConfigRecord{ConfigScope::topic, topic.name, key, value});
+  for (std::size_t i = 0; i < placed.size(); ++i)
+    add_partition(id, static_cast<std::int32_t>(i), placed[i]);
   return created;
 }
 
-void Controller::add_partition(const Uuid& topic, std::int32_t index, const std::vector<BrokerId>& replicas) {
+void Controller::add_partition(const Uuid& topic, std::int32_t index,
+                               const std::vector<BrokerId>& replicas) {
   PartitionRecord partition;
   partition.topic_id = topic;
   partition.partition = index;
@@ -142,8 +159,9 @@ Uuid Controller::new_topic_id() {
 Outcome<> Controller::delete_topic(const Uuid& topic) {
   if (image_.topic(topic) == nullptr) return ApiError(ErrorCode::unknown_topic_id);
   if (serves_coordinators(image_.topic(topic)->name)) {
-    return ApiError(ErrorCode::invalid_request,
-                    "the topic of a coordinator cannot be deleted: open transactions would never end");
+    return ApiError(
+        ErrorCode::invalid_request,
+        "the topic of a coordinator cannot be deleted: open transactions would never end");
   }
   decide(metadata::RemoveTopicRecord{topic});
   std::erase_if(log_ends_, [&](const auto& entry) { return entry.first.topic_id == topic; });
@@ -151,16 +169,19 @@ Outcome<> Controller::delete_topic(const Uuid& topic) {
 }
 
 Outcome<> Controller::create_partitions(std::string_view name, std::int32_t count,
-                                        const std::vector<std::vector<BrokerId>>& assignment, bool validate_only) {
+                                        const std::vector<std::vector<BrokerId>>& assignment,
+                                        bool validate_only) {
   const TopicImage* topic = image_.topic(name);
   if (topic == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition);
   if (metadata::is_internal_topic(name)) {
-    return ApiError(ErrorCode::invalid_partitions, "an internal topic does not grow: its keys would move to other partitions");
+    return ApiError(ErrorCode::invalid_partitions,
+                    "an internal topic does not grow: its keys would move to other partitions");
   }
 
   const auto present = static_cast<std::int32_t>(topic->partitions.size());
   if (count <= present) {
-    return ApiError(ErrorCode::invalid_partitions, fmt::format("topic '{}' has {} partitions already", name, present));
+    return ApiError(ErrorCode::invalid_partitions,
+                    fmt::format("topic '{}' has {} partitions already", name, present));
   }
   TRY(check_partition_count(count));
   TRY(spend(static_cast<std::size_t>(count - present)));
@@ -168,10 +189,12 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   std::vector<std::vector<BrokerId>> placed = assignment;
   const std::size_t replication = replicas_before_move(topic->partitions.front()).size();
   if (assignment.empty()) {
-    placed = TRY(place_replicas(image_, count - present, static_cast<std::int32_t>(replication), random_));
+    placed = TRY(
+        place_replicas(image_, count - present, static_cast<std::int32_t>(replication), random_));
   } else if (static_cast<std::int32_t>(assignment.size()) != count - present) {
-    return ApiError(ErrorCode::invalid_replica_assignment,
-                    fmt::format("{} new partitions, {} assignments", count - present, assignment.size()));
+    return ApiError(
+        ErrorCode::invalid_replica_assignment,
+        fmt::format("{} new partitions, {} assignments", count - present, assignment.size()));
   } else {
     TRY(check_assignment(assignment, replication));
   }
@@ -182,7 +205,8 @@ Outcome<> Controller::create_partitions(std::string_view name, std::int32_t coun
   if (validate_only) return {};
 
   const Uuid id = topic->id;
-  for (std::size_t i = 0; i < placed.size(); ++i) add_partition(id, present + static_cast<std::int32_t>(i), placed[i]);
+  for (std::size_t i = 0; i < placed.size(); ++i)
+    add_partition(id, present + static_cast<std::int32_t>(i), placed[i]);
   return {};
 }
 

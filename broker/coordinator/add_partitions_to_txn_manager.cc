@@ -14,7 +14,8 @@ namespace {
 
 constexpr Duration add_partitions_timeout = 2s;
 
-const metadata::PartitionRecord* coordinating_partition(const metadata::ClusterImage& image, std::string_view transactional_id) {
+const metadata::PartitionRecord* coordinating_partition(const metadata::ClusterImage& image,
+                                                        std::string_view transactional_id) {
   const metadata::TopicImage* topic = image.topic(metadata::transactions_topic);
   if (topic == nullptr || topic->partitions.empty()) return nullptr;
   return image.partition(topic->id, partition_of_key(transactional_id, topic->partitions.size()));
@@ -35,7 +36,8 @@ ErrorCode as_writers_see_it(ErrorCode code) {
 std::vector<ErrorCode> codes_of(const AdditionResult& result, std::size_t expected) {
   std::vector<ErrorCode> codes;
   for (const auto& topic : result.topic_results) {
-    for (const auto& partition : topic.results_by_partition) codes.push_back(as_writers_see_it(partition.partition_error_code));
+    for (const auto& partition : topic.results_by_partition)
+      codes.push_back(as_writers_see_it(partition.partition_error_code));
   }
   if (codes.size() != expected) codes.assign(expected, ErrorCode::coordinator_load_in_progress);
   return codes;
@@ -43,17 +45,18 @@ std::vector<ErrorCode> codes_of(const AdditionResult& result, std::size_t expect
 
 }  // namespace
 
-AddPartitionsToTxnManager::AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies,
-                                                     AskHere ask_here)
+AddPartitionsToTxnManager::AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks,
+                                                     bool verifies, AskHere ask_here)
     : host_(host),
       verifies_(verifies),
       ask_here_(std::move(ask_here)),
-      batcher_(tasks, add_partitions_lanes, std::bind_front(&AddPartitionsToTxnManager::send_batch, this)) {}
+      batcher_(tasks, add_partitions_lanes,
+               std::bind_front(&AddPartitionsToTxnManager::send_batch, this)) {}
 
-// The marker of the previous transaction often invalidates the first guard, because the coordinator waits for that marker before
-// it responds. So this function tries twice.
-std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify(const TransactionClaim& claim,
-                                                                                std::span<Partition* const> partitions) {
+// The marker of the previous transaction often invalidates the first guard, because the coordinator
+// waits for that marker before it responds. So this function tries twice.
+std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify(
+    const TransactionClaim& claim, std::span<Partition* const> partitions) {
   for (bool again = false;; again = true) {
     std::vector<Outcome<TransactionGuard>> guards = add_or_verify_once(claim, partitions);
     bool broken = false;
@@ -68,13 +71,15 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify(
   }
 }
 
-std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_once(const TransactionClaim& claim,
-                                                                                     std::span<Partition* const> partitions) {
+std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_once(
+    const TransactionClaim& claim, std::span<Partition* const> partitions) {
   if (claim.transactional_id.size() > transaction::transactional_id_bytes_max) {
-    return std::vector<Outcome<TransactionGuard>>(partitions.size(), ApiError(ErrorCode::invalid_producer_id_mapping));
+    return std::vector<Outcome<TransactionGuard>>(partitions.size(),
+                                                  ApiError(ErrorCode::invalid_producer_id_mapping));
   }
 
-  const metadata::PartitionRecord* coordinating = coordinating_partition(host_.image, claim.transactional_id);
+  const metadata::PartitionRecord* coordinating =
+      coordinating_partition(host_.image, claim.transactional_id);
   bool trusts = !claim.adds && !verifies_;
   // Known bug: a write that arrives after its marker opens a transaction that the coordinator does
   // not know.
@@ -84,10 +89,11 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
   std::vector<std::size_t> asked;
   std::vector<TopicPartition> names;
   for (const Partition* partition : partitions) {
-    Outcome<TransactionGuard>& guard = guards.emplace_back(partition->take_guard(claim.producer_id, claim.producer_epoch));
+    Outcome<TransactionGuard>& guard =
+        guards.emplace_back(partition->take_guard(claim.producer_id, claim.producer_epoch));
     if (!guard || guard->open) continue;
-    // Do not ask a coordinator whose epoch is older than that of the last marker. It would report the finished transaction as
-    // open.
+    // Do not ask a coordinator whose epoch is older than that of the last marker. It would report
+    // the finished transaction as open.
     if (coordinating == nullptr || coordinating->leader_epoch < guard->coordinator_epoch) {
       guard = ApiError(ErrorCode::coordinator_load_in_progress);
     } else if (!trusts) {
@@ -97,9 +103,11 @@ std::vector<Outcome<TransactionGuard>> AddPartitionsToTxnManager::add_or_verify_
   }
   if (asked.empty()) return guards;
 
-  Addition addition{std::string(claim.transactional_id), claim.producer_id, claim.producer_epoch, !claim.adds,
+  Addition addition{std::string(claim.transactional_id), claim.producer_id, claim.producer_epoch,
+                    !claim.adds,
                     transaction::by_topic<protocol::AddPartitionsToTxnRequest::Topic>(names)};
-  const std::vector<ErrorCode> codes = codes_of(ask(coordinating->leader, std::move(addition)), asked.size());
+  const std::vector<ErrorCode> codes =
+      codes_of(ask(coordinating->leader, std::move(addition)), asked.size());
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (codes[i] != ErrorCode::none) guards[asked[i]] = ApiError(codes[i]);
   }
@@ -113,13 +121,15 @@ AdditionResult AddPartitionsToTxnManager::ask(std::int32_t broker, Addition addi
   const auto pending = std::make_shared<PendingRequest>();
   pending->addition = std::move(addition);
   batcher_.post(broker, pending);
-  if (pending->done.wait(after(host_.env.clock.now(), add_partitions_timeout))) return std::move(pending->result);
+  if (pending->done.wait(after(host_.env.clock.now(), add_partitions_timeout)))
+    return std::move(pending->result);
   pending->done.set();
   pending->addition = {};
   return {};
 }
 
-void AddPartitionsToTxnManager::send_batch(Route route, const std::vector<std::shared_ptr<PendingRequest>>& batch) {
+void AddPartitionsToTxnManager::send_batch(
+    Route route, const std::vector<std::shared_ptr<PendingRequest>>& batch) {
   protocol::AddPartitionsToTxnRequest request;
   std::vector<PendingRequest*> open;
   for (const std::shared_ptr<PendingRequest>& pending : batch) {

@@ -1,7 +1,8 @@
-// AddPartitionsToTxnManager: before the leader of a partition lets a batch open a transaction, it makes sure that the
-// transaction's coordinator knows the partition (KIP-890). In version 2 of the transaction protocol, the leader adds the
-// partition. In version 1, the client has added it, and the leader only verifies this. The manager batches the requests for each
-// remote coordinator, and calls a local coordinator directly.
+// AddPartitionsToTxnManager: before the leader of a partition lets a batch open a transaction, it
+// makes sure that the transaction's coordinator knows the partition (KIP-890). In version 2 of the
+// transaction protocol, the leader adds the partition. In version 1, the client has added it, and
+// the leader only verifies this. The manager batches the requests for each remote coordinator, and
+// calls a local coordinator directly.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,8 @@ struct TransactionClaim {
   std::string_view transactional_id;
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
-  bool adds = false;  // Whether the leader adds the partition, as in version 2 of the transaction protocol.
+  /// Whether the leader adds the partition, as in version 2 of the transaction protocol.
+  bool adds = false;
 };
 
 using Addition = protocol::AddPartitionsToTxnRequest::Transaction;
@@ -35,16 +37,20 @@ class AddPartitionsToTxnManager {
 
   /// `host` must outlive the manager, and the fibers of `tasks` must end before the manager is
   /// destroyed. `verifies` is the value of transaction.partition.verification.enable.
-  AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies, AskHere ask_here);
+  AddPartitionsToTxnManager(const TransactionHost& host, TaskGroup& tasks, bool verifies,
+                            AskHere ask_here);
 
-  /// Returns a guard for each partition. The guards are valid when the call returns. Suspends, unless the transaction is already
-  /// open in all of the partitions.
-  /// Errors: TRANSACTION_ABORTABLE (the partition is not in the transaction), INVALID_PRODUCER_ID_MAPPING,
-  /// CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (for any temporary problem); as Partition::take_guard().
-  std::vector<Outcome<TransactionGuard>> add_or_verify(const TransactionClaim& claim, std::span<Partition* const> partitions);
+  /// Returns a guard for each partition. The guards are valid when the call returns. Suspends,
+  /// unless the transaction is already open in all of the partitions.
+  /// Errors: TRANSACTION_ABORTABLE (the partition is not in the transaction),
+  /// INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS (for any
+  /// temporary problem); as Partition::take_guard().
+  std::vector<Outcome<TransactionGuard>> add_or_verify(const TransactionClaim& claim,
+                                                       std::span<Partition* const> partitions);
 
  private:
-  /// The calling fiber and the batcher share this object, because the caller may time out before the response arrives.
+  /// The calling fiber and the batcher share this object, because the caller may time out before
+  /// the response arrives.
   struct PendingRequest {
     Addition addition;
     AdditionResult result;

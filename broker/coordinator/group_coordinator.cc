@@ -18,15 +18,23 @@ constexpr TracePoint group_too_large{"group.too_large", TraceLevel::warning};
 void trace_note(Trace& trace, const group::Note& note) {
   switch (note.kind) {
     case group::Note::rebalanced:
-      return trace.emit(group_rebalanced, {{"group", note.group_id}, {"generation", note.number}, {"assignor", note.text}});
+      return trace.emit(
+          group_rebalanced,
+          {{"group", note.group_id}, {"generation", note.number}, {"assignor", note.text}});
     case group::Note::expelled:
-      return trace.emit(group_member_expelled, {{"group", note.group_id}, {"generation", note.number}, {"member", note.text}});
+      return trace.emit(
+          group_member_expelled,
+          {{"group", note.group_id}, {"generation", note.number}, {"member", note.text}});
     case group::Note::migrated:
-      return trace.emit(group_migrated, {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
+      return trace.emit(group_migrated,
+                        {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
     case group::Note::over_budget:
-      return trace.emit(group_over_budget, {{"group", note.group_id}, {"wanted_bytes", note.number}});
+      return trace.emit(group_over_budget,
+                        {{"group", note.group_id}, {"wanted_bytes", note.number}});
     case group::Note::too_large:
-      return trace.emit(group_too_large, {{"group", note.group_id}, {"what", note.text}, {"wanted_bytes", note.number}});
+      return trace.emit(
+          group_too_large,
+          {{"group", note.group_id}, {"what", note.text}, {"wanted_bytes", note.number}});
   }
 }
 
@@ -37,7 +45,8 @@ struct ShardWork {
   Outcome<> outcome = {};
 };
 
-Outcome<> decide_part(const ShardWork& work, const ManyGroups& groups, const std::vector<GroupVerdict>& verdicts) {
+Outcome<> decide_part(const ShardWork& work, const ManyGroups& groups,
+                      const std::vector<GroupVerdict>& verdicts) {
   if (groups.must_be_fresh) TRY(work.shard->confirm_leading());
   for (const std::size_t verdict : work.verdicts) {
     maybe_yield();
@@ -54,26 +63,32 @@ Outcome<> decide_part(const ShardWork& work, const ManyGroups& groups, const std
 GroupCoordinator::GroupCoordinator(const CoordinatorHost& host, const BrokerConfig& config)
     : host_(host),
       memory_{static_cast<std::size_t>(config.group_coordinator_max_bytes)},
-      shards_(host, {.topic = metadata::offsets_topic,
-                     .make_machine = [this, &config] { return std::make_unique<group::GroupMachine>(config, memory_); },
-                     .stepped =
-                         [&trace = host.env.trace](Shard& shard) {
-                           for (const group::Note& note : shard.machine<group::GroupMachine>().take_notes())
-                             trace_note(trace, note);
-                         }}) {}
+      shards_(
+          host,
+          {.topic = metadata::offsets_topic,
+           .make_machine =
+               [this, &config] { return std::make_unique<group::GroupMachine>(config, memory_); },
+           .stepped =
+               [&trace = host.env.trace](Shard& shard) {
+                 for (const group::Note& note : shard.machine<group::GroupMachine>().take_notes())
+                   trace_note(trace, note);
+               }}) {}
 
-Outcome<std::shared_ptr<Shard>> GroupCoordinator::shard_of(const std::string& id, EmptyGroupId empty) const {
+Outcome<std::shared_ptr<Shard>> GroupCoordinator::shard_of(const std::string& id,
+                                                           EmptyGroupId empty) const {
   if (id.size() > group::name_bytes_max || (id.empty() && empty == EmptyGroupId::invalid))
     return ApiError(ErrorCode::invalid_group_id);
   return shards_.of_key(id);
 }
 
-Outcome<> GroupCoordinator::decide(const std::string& id, EmptyGroupId empty, const Decide& decision) const {
+Outcome<> GroupCoordinator::decide(const std::string& id, EmptyGroupId empty,
+                                   const Decide& decision) const {
   const std::shared_ptr<Shard> shard = TRY(shard_of(id, empty));
   return shard->decide<group::GroupMachine>(decision);
 }
 
-std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups, MemoryCharge& memory) const {
+std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups,
+                                                        MemoryCharge& memory) const {
   constexpr std::size_t response_bytes_max = 4 * group::group_bytes_max;
   std::vector<GroupVerdict> verdicts;
   std::vector<ShardWork> works;
@@ -87,21 +102,25 @@ std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups
     const std::size_t more = groups.response_bytes((*shard)->machine<group::GroupMachine>(), i);
     if (bytes + more > response_bytes_max) {
       // After COORDINATOR_LOAD_IN_PROGRESS, clients send another request for the remaining groups.
-      verdicts.back().error = more > response_bytes_max ? ErrorCode::message_too_large : ErrorCode::coordinator_load_in_progress;
+      verdicts.back().error = more > response_bytes_max ? ErrorCode::message_too_large
+                                                        : ErrorCode::coordinator_load_in_progress;
       continue;
     }
     bytes += more;
-    auto work = std::find_if(works.begin(), works.end(), [&](const ShardWork& known) { return known.shard == *shard; });
+    auto work = std::find_if(works.begin(), works.end(),
+                             [&](const ShardWork& known) { return known.shard == *shard; });
     if (work == works.end()) work = works.insert(work, ShardWork{*shard});
     work->verdicts.push_back(verdicts.size() - 1);
   }
 
   const bool has_memory = memory.grow(bytes).has_value();
   for (ShardWork& work : works)
-    work.outcome = has_memory ? decide_part(work, groups, verdicts) : ApiError(ErrorCode::not_coordinator);
+    work.outcome =
+        has_memory ? decide_part(work, groups, verdicts) : ApiError(ErrorCode::not_coordinator);
   const Time deadline = after(host_.env.clock.now(), host_.commit_timeout);
   for (const ShardWork& work : works) {
-    const ErrorCode error = group::code_of(work.outcome ? work.shard->wait_committed(deadline) : work.outcome);
+    const ErrorCode error =
+        group::code_of(work.outcome ? work.shard->wait_committed(deadline) : work.outcome);
     for (const std::size_t verdict : work.verdicts) verdicts[verdict].error = error;
   }
   return verdicts;

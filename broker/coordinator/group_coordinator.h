@@ -2,9 +2,9 @@
 // (broker/coordinator/group/group_machine.h) for each partition of __consumer_offsets that the
 // broker leads, and the memory budget that these machines share.
 //
-// Like TransactionCoordinator, it finds the shard of a request, lets the machine decide, and waits until the records of the
-// decision are committed. The handlers (broker/server/handlers/groups) only deal with the versions of requests and with the
-// connection.
+// Like TransactionCoordinator, it finds the shard of a request, lets the machine decide, and waits
+// until the records of the decision are committed. The handlers (broker/server/handlers/groups)
+// only deal with the versions of requests and with the connection.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,8 @@ struct ManyGroups {
 
 struct GroupVerdict {
   std::size_t index = 0;  // The group's index in ManyGroups::ids.
-  ErrorCode error = ErrorCode::none;  // After an error, the caller must discard the result of `decide`.
+  /// After an error, the caller must discard the result of `decide`.
+  ErrorCode error = ErrorCode::none;
 };
 
 class GroupCoordinator {
@@ -53,9 +54,11 @@ class GroupCoordinator {
 
   /// Errors: INVALID_GROUP_ID, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS.
   Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id, EmptyGroupId empty) const;
-  /// Calls Shard::decide() on the group's shard. Suspends. Errors: as shard_of() and Shard::decide().
+  /// Calls Shard::decide() on the group's shard. Suspends. Errors: as shard_of() and
+  /// Shard::decide().
   Outcome<> decide(const std::string& id, EmptyGroupId empty, const Decide& decision) const;
-  /// Charges `memory` for all responses, takes a step for each group, and then waits for the commits of all shards. Suspends.
+  /// Charges `memory` for all responses, takes a step for each group, and then waits for the
+  /// commits of all shards. Suspends.
   std::vector<GroupVerdict> decide_each(const ManyGroups& groups, MemoryCharge& memory) const;
 
  private:

@@ -18,12 +18,13 @@ constexpr TracePoint transaction_decided{"txn.decided", TraceLevel::debug};
 constexpr TracePoint transaction_completed{"txn.completed", TraceLevel::debug};
 
 constexpr Duration marker_request_timeout = 2s;
-// The first attempt times out early, because a lost packet blocks its connection for a long time, and a retry uses another
-// connection.
+// The first attempt times out early, because a lost packet blocks its connection for a long time,
+// and a retry uses another connection.
 constexpr Duration first_response_timeout = 500ms;
 constexpr Duration marker_retry_pause = 50ms;
 
-WriteTxnMarkersRequest::Marker marker_for(const transaction::Decision& decision, std::int32_t coordinator_epoch) {
+WriteTxnMarkersRequest::Marker marker_for(const transaction::Decision& decision,
+                                          std::int32_t coordinator_epoch) {
   const transaction::Transaction& transaction = decision.transaction;
   return {.producer_id = transaction.producer.id,
           .producer_epoch = transaction.producer.epoch,
@@ -36,11 +37,14 @@ WriteTxnMarkersRequest::Marker marker_for(const transaction::Decision& decision,
 
 client::ClientResult<WriteTxnMarkersResponse> ask_leader(const TransactionHost& host, Route route,
                                                          const WriteTxnMarkersRequest& request) {
-  if (route.broker == host.replicas.broker_id()) return write_markers(host, request, MarkersFrom::coordinator);
+  if (route.broker == host.replicas.broker_id())
+    return write_markers(host, request, MarkersFrom::coordinator);
   const Time deadline = after(host.env.clock.now(), marker_request_timeout);
   const std::shared_ptr<client::Connection> connection = TRY(host.connect(route, deadline));
   const bool is_retry = route.lane >= marker_retry_lanes.first;
-  return connection->call(request, {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_response_timeout)});
+  return connection->call(
+      request,
+      {.deadline = is_retry ? deadline : after(host.env.clock.now(), first_response_timeout)});
 }
 
 std::vector<ErrorCode> codes_of(const WriteTxnMarkersResponse& response) {
@@ -62,7 +66,9 @@ MarkerSender::MarkerSender(const TransactionHost& host, TaskGroup& tasks)
       retries_(tasks, marker_retry_lanes, std::bind_front(&MarkerSender::send_batch, this)) {}
 
 void MarkerSender::collect(Shard& shard) {
-  if (!shard.machine<transaction::TransactionMachine>().has_decisions() || std::ranges::count(collecting_, &shard) > 0) return;
+  if (!shard.machine<transaction::TransactionMachine>().has_decisions() ||
+      std::ranges::count(collecting_, &shard) > 0)
+    return;
   collecting_.push_back(&shard);
   tasks_.spawn("markers", [this, kept = shard.shared_from_this()] {
     send_decided(kept);
@@ -81,7 +87,8 @@ void MarkerSender::send_decided(const std::shared_ptr<Shard>& shard) {
                                                  {"producer", decision.transaction.producer.id},
                                                  {"epoch", decision.transaction.producer.epoch}});
       const std::size_t count = decision.transaction.partitions.size();
-      const auto delivery = std::make_shared<Delivery>(Delivery{shard, shard->epoch(), std::move(decision), count});
+      const auto delivery =
+          std::make_shared<Delivery>(Delivery{shard, shard->epoch(), std::move(decision), count});
       pending_[delivery->decision.transactional_id] = delivery;
       for (const TopicPartition& partition : delivery->decision.transaction.partitions)
         route({delivery, &partition}, first_attempts_);
@@ -122,16 +129,18 @@ void MarkerSender::send_batch(Route route, const std::vector<PendingMarker>& mar
     if (std::exchange(last, delivery.get()) != delivery.get())
       request.markers.push_back(marker_for(last->decision, last->coordinator_epoch));
     auto& topics = request.markers.back().topics;
-    if (topics.empty() || topics.back().name != partition->topic) topics.push_back({partition->topic, {}});
+    if (topics.empty() || topics.back().name != partition->topic)
+      topics.push_back({partition->topic, {}});
     topics.back().partition_indexes.push_back(partition->partition);
   }
 
   const client::ClientResult<WriteTxnMarkersResponse> response = ask_leader(host_, route, request);
   const std::vector<ErrorCode> codes = response ? codes_of(*response) : std::vector<ErrorCode>();
   for (std::size_t i = 0; i < markers.size(); ++i) {
-    // INVALID_PRODUCER_EPOCH counts as success: a partition that knows a later epoch of the producer has already ended this
-    // transaction.
-    if (codes.size() == markers.size() && (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
+    // INVALID_PRODUCER_EPOCH counts as success: a partition that knows a later epoch of the
+    // producer has already ended this transaction.
+    if (codes.size() == markers.size() &&
+        (codes[i] == ErrorCode::none || codes[i] == ErrorCode::invalid_producer_epoch)) {
       delivered(markers[i]);
     } else {
       retry_later(markers[i]);
@@ -143,7 +152,9 @@ void MarkerSender::delivered(const PendingMarker& marker) {
   if (!is_wanted(marker) || --marker.delivery->left > 0) return;
   const std::string& id = marker.delivery->decision.transactional_id;
   pending_.erase(id);
-  const auto complete = [&](transaction::TransactionMachine& machine, Step& step) { machine.complete(step, id); };
+  const auto complete = [&](transaction::TransactionMachine& machine, Step& step) {
+    machine.complete(step, id);
+  };
   if (marker.delivery->shard.lock()->step<transaction::TransactionMachine>(complete))
     host_.env.trace.emit(transaction_completed, {{"id", id}});
 }

@@ -1,9 +1,10 @@
-// MarkerSender: the second phase of a transaction's commit or abort, like Kafka's TransactionMarkerChannelManager. It sends the
-// marker of each decided transaction to each of its partitions, retries until all are written, and then completes the
-// transaction.
+// MarkerSender: the second phase of a transaction's commit or abort, like Kafka's
+// TransactionMarkerChannelManager. It sends the marker of each decided transaction to each of its
+// partitions, retries until all are written, and then completes the transaction.
 //
-// The sender batches the markers for each remote broker, and writes local markers directly. Retries use a separate lane, so that
-// a partition without enough replicas does not delay unrelated transactions.
+// The sender batches the markers for each remote broker, and writes local markers directly. Retries
+// use a separate lane, so that a partition without enough replicas does not delay unrelated
+// transactions.
 #pragma once
 
 #include <cstddef>
@@ -27,8 +28,8 @@ class MarkerSender {
   void collect(Shard& shard);
 
  private:
-  /// The markers of one transaction share this object. It is dropped when its shard ends, because the next shard loads the
-  /// decision from the log again.
+  /// The markers of one transaction share this object. It is dropped when its shard ends, because
+  /// the next shard loads the decision from the log again.
   struct Delivery {
     std::weak_ptr<Shard> shard;
     std::int32_t coordinator_epoch;

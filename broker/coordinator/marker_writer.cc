@@ -9,7 +9,8 @@
 namespace faultline::coordinator {
 namespace {
 
-// This timeout is short, because the other partitions of the request wait for the same response. The coordinator then retries.
+// This timeout is short, because the other partitions of the request wait for the same response.
+// The coordinator then retries.
 constexpr Duration marker_commit_timeout = 250ms;
 
 struct AppendedMarker {
@@ -17,13 +18,14 @@ struct AppendedMarker {
   CommitTicket ticket;
 };
 
-Outcome<AppendedMarker> append_marker(const TransactionHost& host, const std::string& topic, std::int32_t index,
-                                      const replication::Marker& marker) {
+Outcome<AppendedMarker> append_marker(const TransactionHost& host, const std::string& topic,
+                                      std::int32_t index, const replication::Marker& marker) {
   if (marker.by_operator && marker.commit) return ApiError(ErrorCode::cluster_authorization_failed);
   if (marker.producer_id < 0 || marker.epoch < 0) return ApiError(ErrorCode::invalid_request);
   if (topic == metadata::transactions_topic) return ApiError(ErrorCode::invalid_topic_exception);
   std::shared_ptr<Partition> partition = TRY(host.replicas.partition(topic, index));
-  if (partition->leads() && !partition->leading()->enough_replicas()) return ApiError(ErrorCode::not_enough_replicas);
+  if (partition->leads() && !partition->leading()->enough_replicas())
+    return ApiError(ErrorCode::not_enough_replicas);
   std::shared_ptr<Shard> groups;
   if (topic == metadata::offsets_topic) {
     const Outcome<std::shared_ptr<Shard>> shard = host.offsets_shard(index);
@@ -32,11 +34,13 @@ Outcome<AppendedMarker> append_marker(const TransactionHost& host, const std::st
   }
   const std::int64_t end = partition->log_end_offset();
   const CommitTicket ticket = TRY(partition->append_marker(marker));
-  if (groups != nullptr && partition->log_end_offset() != end) groups->marker_appended(marker.producer_id, marker.commit);
+  if (groups != nullptr && partition->log_end_offset() != end)
+    groups->marker_appended(marker.producer_id, marker.commit);
   return AppendedMarker{std::move(partition), ticket};
 }
 
-replication::Marker marker_of(const protocol::WriteTxnMarkersRequest::Marker& asked, MarkersFrom from) {
+replication::Marker marker_of(const protocol::WriteTxnMarkersRequest::Marker& asked,
+                              MarkersFrom from) {
   return {.producer_id = asked.producer_id,
           .epoch = asked.producer_epoch,
           .commit = asked.transaction_result,
@@ -47,7 +51,8 @@ replication::Marker marker_of(const protocol::WriteTxnMarkersRequest::Marker& as
 
 }  // namespace
 
-protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, const protocol::WriteTxnMarkersRequest& request,
+protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host,
+                                                const protocol::WriteTxnMarkersRequest& request,
                                                 MarkersFrom from) {
   constexpr std::int16_t acks_all = -1;
   protocol::WriteTxnMarkersResponse response;
@@ -57,10 +62,12 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
     for (const auto& topic : asked.topics) {
       response.markers.back().topics.push_back({topic.name, {}});
       auto& responses = response.markers.back().topics.back().partitions;
-      responses.reserve(topic.partition_indexes.size());  // The vector must not reallocate, because `waiting` points to its elements.
+      // The vector must not reallocate, because `waiting` points to its elements.
+      responses.reserve(topic.partition_indexes.size());
       for (const std::int32_t index : topic.partition_indexes) {
         if (from == MarkersFrom::operator_tool) maybe_yield();
-        Outcome<AppendedMarker> appended = append_marker(host, topic.name, index, marker_of(asked, from));
+        Outcome<AppendedMarker> appended =
+            append_marker(host, topic.name, index, marker_of(asked, from));
         responses.push_back({index, appended ? ErrorCode::none : appended.error().code});
         if (appended) waiting.emplace_back(*std::move(appended), &responses.back().error_code);
       }
@@ -68,9 +75,11 @@ protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, con
   }
 
   const Time deadline =
-      after(host.env.clock.now(), from == MarkersFrom::coordinator ? marker_commit_timeout : host.commit_timeout);
+      after(host.env.clock.now(),
+            from == MarkersFrom::coordinator ? marker_commit_timeout : host.commit_timeout);
   for (const auto& [appended, code] : waiting) {
-    const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks_all, deadline);
+    const Outcome<> committed =
+        appended.partition->wait_committed(appended.ticket, acks_all, deadline);
     if (!committed) *code = committed.error().code;
   }
   return response;

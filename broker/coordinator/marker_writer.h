@@ -1,4 +1,5 @@
-// The receiving end of WriteTxnMarkers: appends all markers of a request, and then waits for their commits together.
+// The receiving end of WriteTxnMarkers: appends all markers of a request, and then waits for their
+// commits together.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,8 @@ enum class MarkersFrom : std::uint8_t {
 };
 
 /// The response has the request's order. Suspends.
-protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host, const protocol::WriteTxnMarkersRequest& request,
+protocol::WriteTxnMarkersResponse write_markers(const TransactionHost& host,
+                                                const protocol::WriteTxnMarkersRequest& request,
                                                 MarkersFrom from);
 
 }  // namespace faultline::coordinator

@@ -1,7 +1,7 @@
-// RequestBatcher: sends small items to other brokers in batches, without a timer. It sends an item at once if a lane to the
-// broker is free. Otherwise it queues the item, and sends the whole queue when a lane becomes free. Each lane has its own
-// connection, because a broker responds to the requests of one connection in order, and a slow batch must not delay other
-// batches.
+// RequestBatcher: sends small items to other brokers in batches, without a timer. It sends an item
+// at once if a lane to the broker is free. Otherwise it queues the item, and sends the whole queue
+// when a lane becomes free. Each lane has its own connection, because a broker responds to the
+// requests of one connection in order, and a slow batch must not delay other batches.
 #pragma once
 
 #include <cstddef>
@@ -29,8 +29,10 @@ struct Route {
   int lane = 0;
 };
 
-/// Returns the connection of a route, authenticated as a node of the cluster. Suspends, unless the connection is already open.
-using Connect = std::function<client::ClientResult<std::shared_ptr<client::Connection>>(Route, Time deadline)>;
+/// Returns the connection of a route, authenticated as a node of the cluster. Suspends, unless the
+/// connection is already open.
+using Connect =
+    std::function<client::ClientResult<std::shared_ptr<client::Connection>>(Route, Time deadline)>;
 
 struct Lanes {
   int first;

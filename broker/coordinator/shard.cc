@@ -11,8 +11,9 @@ namespace {
 
 protocol::BatchView batch_of_step(const Step& step) {
   const bool transactional = step.producer_id != protocol::no_producer_id;
-  protocol::BatchBuilder builder(
-      {.producer_id = step.producer_id, .producer_epoch = step.producer_epoch, .transactional = transactional});
+  protocol::BatchBuilder builder({.producer_id = step.producer_id,
+                                  .producer_epoch = step.producer_epoch,
+                                  .transactional = transactional});
   for (const StateRecord& record : step.records) {
     std::vector<protocol::RecordHeader> headers;
     if (!record.header.empty()) headers.push_back({"id", Slice::copy_of(record.header)});
@@ -23,7 +24,8 @@ protocol::BatchView batch_of_step(const Step& step) {
 
 }  // namespace
 
-Shard::Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random, std::shared_ptr<Partition> partition)
+Shard::Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random,
+             std::shared_ptr<Partition> partition)
     : host_(host),
       kind_(kind),
       random_(random),
@@ -49,7 +51,8 @@ Outcome<> Shard::run_timers() {
     sleeps_until_ = machine_->next_deadline();
     if (sleeps_until_ <= host_.env.clock.now()) {
       TRY(step<StateMachine>(std::mem_fn(&StateMachine::tick)));
-    } else if (const Result<> woken = news_.wait(sleeps_until_); !woken && woken.error() != Errc::timed_out) {
+    } else if (const Result<> woken = news_.wait(sleeps_until_);
+               !woken && woken.error() != Errc::timed_out) {
       return end("the broker stops");
     }
     maybe_yield();
@@ -66,10 +69,12 @@ ApiError Shard::end(std::string why) {
 }
 
 Outcome<> Shard::check_leading() {
-  if (!why_over_.empty() || !partition_->leads() || partition_->leader_epoch() != epoch_) return end("the leader epoch is over");
+  if (!why_over_.empty() || !partition_->leads() || partition_->leader_epoch() != epoch_)
+    return end("the leader epoch is over");
   const PartitionLog& log = partition_->log();
   if (log.fenced()) return end(to_string(log.fence_reason()));
-  if (const std::optional<Error> failure = log.failure_of(last_append_)) return end(to_string(*failure));
+  if (const std::optional<Error> failure = log.failure_of(last_append_))
+    return end(to_string(*failure));
   return {};
 }
 
@@ -79,11 +84,13 @@ Outcome<> Shard::check_serving() {
   return {};
 }
 
-// Clients retry after a timeout. Without this rule each retry would add records to a log that commits nothing.
+// Clients retry after a timeout. Without this rule each retry would add records to a log that
+// commits nothing.
 Outcome<> Shard::check_not_stalled() {
   TRY(check_serving());
   if (partition_->high_watermark() >= overdue_end_) return {};
-  return ApiError(ErrorCode::coordinator_not_available, "too few replicas of " + partition_->name() + " keep up");
+  return ApiError(ErrorCode::coordinator_not_available,
+                  "too few replicas of " + partition_->name() + " keep up");
 }
 
 Step Shard::begin_step() {
@@ -102,8 +109,8 @@ Outcome<> Shard::append(const protocol::BatchView& batch) {
   return {};
 }
 
-// If the partition has a single replica, no other broker can lead it. Otherwise only a committed append proves that this broker
-// still leads. The batch is empty, so it does not change the state.
+// If the partition has a single replica, no other broker can lead it. Otherwise only a committed
+// append proves that this broker still leads. The batch is empty, so it does not change the state.
 Outcome<> Shard::confirm_leading() {
   TRY(check_not_stalled());
   if (partition_->leading()->isr().committed().replicas.size() == 1) return {};
@@ -139,10 +146,11 @@ Outcome<> Shard::wait_committed(Time deadline) {
   const Outcome<> committed = partition_->wait_committed({wanted, epoch_}, acks_all, deadline);
   if (committed) return {};
   TRY(check_leading());
-  // The ISR may have shrunk after the records were committed. They are still safe, because the high watermark only advances while
-  // the ISR is large enough.
+  // The ISR may have shrunk after the records were committed. They are still safe, because the high
+  // watermark only advances while the ISR is large enough.
   if (partition_->high_watermark() >= wanted.end_offset) return {};
-  if (host_.env.clock.now() < deadline) return ApiError(ErrorCode::not_coordinator, committed.error().message);
+  if (host_.env.clock.now() < deadline)
+    return ApiError(ErrorCode::not_coordinator, committed.error().message);
   overdue_end_ = std::max(overdue_end_, wanted.end_offset);
   return check_not_stalled();
 }
@@ -159,7 +167,8 @@ Outcome<> Shard::wait_woken(RequestId request_id, Event& wakeup, Time deadline) 
   wakeup.reset();
   TRY(check_leading());
   if (woken) return {};
-  return ApiError(woken.error() == Errc::timed_out ? ErrorCode::request_timed_out : ErrorCode::not_coordinator);
+  return ApiError(woken.error() == Errc::timed_out ? ErrorCode::request_timed_out
+                                                   : ErrorCode::not_coordinator);
 }
 
 }  // namespace faultline::coordinator

@@ -1,12 +1,16 @@
-// Shard: one state machine on one partition of an internal topic, from its load until this broker stops leading the partition.
+// Shard: one state machine on one partition of an internal topic, from its load until this broker
+// stops leading the partition.
 //
-//   loading   waits until the high watermark has reached the log end, and replays the log     COORDINATOR_LOAD_IN_PROGRESS
+//   loading   waits until the high watermark has reached the log end, and replays the log
+//             COORDINATOR_LOAD_IN_PROGRESS
 //   serving   takes steps for requests and timers, and appends their records
-//   over      the leader epoch has ended, or the log has lost an append                       NOT_COORDINATOR
+//   over      the leader epoch has ended, or the log has lost an append
+//             NOT_COORDINATOR
 //
-// The shard does not suspend between a step and its append, so the machine's state always equals a replay of the whole log. A
-// response is sent when the high watermark has passed all records that the machine knew at its step. In this file, "committed"
-// always has this meaning. After a timeout the machine keeps its state, because the records may still be committed. Decision:
+// The shard does not suspend between a step and its append, so the machine's state always equals a
+// replay of the whole log. A response is sent when the high watermark has passed all records that
+// the machine knew at its step. In this file, "committed" always has this meaning. After a timeout
+// the machine keeps its state, because the records may still be committed. Decision:
 // docs/internals/decisions/0016-coordinators.md.
 #pragma once
 
@@ -55,9 +59,11 @@ struct ShardKind {
 class Shard : public std::enable_shared_from_this<Shard> {
  public:
   /// Requires: this broker leads `partition`, and `host`, `kind` and `random` outlive the shard.
-  Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random, std::shared_ptr<Partition> partition);
+  Shard(const CoordinatorHost& host, const ShardKind& kind, RandomStream& random,
+        std::shared_ptr<Partition> partition);
 
-  /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is over.
+  /// Loads, then runs the machine's timers until the shard is over. Suspends. Returns: why it is
+  /// over.
   ApiError run();
   /// Makes run() check the partition's role and the metadata again.
   void wake() { news_.set(); }
@@ -77,7 +83,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
   }
 
   /// Calls `decision(machine, step)` and appends its records. Does not suspend.
-  /// Returns: the result of `decision`, which may depend on records that are not committed yet. Errors: as check_serving().
+  /// Returns: the result of `decision`, which may depend on records that are not committed yet.
+  /// Errors: as check_serving().
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> step(Decision&& decision) {
     const NoSuspend atomic;
@@ -93,7 +100,8 @@ class Shard : public std::enable_shared_from_this<Shard> {
     }
   }
 
-  /// Calls step(), then wait_committed(). Takes no step while records that have timed out are still not committed.
+  /// Calls step(), then wait_committed(). Takes no step while records that have timed out are still
+  /// not committed.
   template <class Machine, class Decision>
   Outcome<std::invoke_result_t<Decision, Machine&, Step&>> decide(Decision&& decision) {
     TRY(check_not_stalled());
@@ -103,23 +111,27 @@ class Shard : public std::enable_shared_from_this<Shard> {
   }
 
   /// Suspends until all that the machine knows now is committed.
-  /// Errors: COORDINATOR_NOT_AVAILABLE (not in time), NOT_COORDINATOR (also if cancelled). The outcome is unknown after both.
+  /// Errors: COORDINATOR_NOT_AVAILABLE (not in time), NOT_COORDINATOR (also if cancelled). The
+  /// outcome is unknown after both.
   Outcome<> wait_committed();
   Outcome<> wait_committed(Time deadline);
 
-  /// Proves that no other broker had taken over at the time of the call. Reads that must not be stale call this first, because a
-  /// broker that is cut off does not learn that it was replaced. Suspends. Errors: as wait_committed().
+  /// Proves that no other broker had taken over at the time of the call. Reads that must not be
+  /// stale call this first, because a broker that is cut off does not learn that it was replaced.
+  /// Suspends. Errors: as wait_committed().
   Outcome<> confirm_leading();
 
-  /// Suspends until a step wakes `request_id`, the shard ends, or other code sets `wakeup`. The caller must then check the
-  /// machine.
+  /// Suspends until a step wakes `request_id`, the shard ends, or other code sets `wakeup`. The
+  /// caller must then check the machine.
   /// Errors: NOT_COORDINATOR (also if cancelled), REQUEST_TIMED_OUT.
   Outcome<> wait_woken(RequestId request_id, Event& wakeup, Time deadline = no_deadline);
 
-  /// The caller has appended a transaction marker to the partition. Requires: no suspension since check_serving() passed.
+  /// The caller has appended a transaction marker to the partition. Requires: no suspension since
+  /// check_serving() passed.
   void marker_appended(std::int64_t producer_id, bool committed);
 
-  /// A new machine that has replayed the log up to its present end. Suspends. Errors: as wait_committed() and Partition::read().
+  /// A new machine that has replayed the log up to its present end. Suspends. Errors: as
+  /// wait_committed() and Partition::read().
   Outcome<std::unique_ptr<StateMachine>> replayed();
 
  private:
@@ -142,9 +154,9 @@ class Shard : public std::enable_shared_from_this<Shard> {
   const std::unique_ptr<StateMachine> machine_;
   // Volatile.
   bool loaded_ = false;
-  std::string why_over_;  // The reason why the shard has ended. The string is empty until then.
+  std::string why_over_;      // The reason why the shard has ended. The string is empty until then.
   AppendTicket last_append_;  // The last append that the machine's state includes.
-  std::int64_t overdue_end_ = 0;  // The end offset of the records whose commit has timed out.
+  std::int64_t overdue_end_ = 0;     // The end offset of the records whose commit has timed out.
   Time sleeps_until_ = no_deadline;  // The time at which run() wakes for the next timer.
   Event news_;
   std::multimap<RequestId, Event*> waiting_;

@@ -14,8 +14,8 @@ constexpr TracePoint record_skipped{"coordinator.record_skipped", TraceLevel::wa
 
 constexpr std::size_t load_bytes = 256 * 1024;
 
-Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch, const protocol::RawRecord& record,
-                       std::int64_t offset) {
+Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch,
+                       const protocol::RawRecord& record, std::int64_t offset) {
   if (!record.key) return Error(Errc::malformed, "no key");
   if (const std::optional<protocol::MarkerRecord> marker = protocol::read_marker(batch)) {
     machine.replay_marker(batch.producer_id(), marker->commit);
@@ -24,12 +24,14 @@ Result<> replay_record(StateMachine& machine, const protocol::BatchView& batch, 
   LoggedRecord logged{*record.key, record.value, offset};
   if (batch.is_transactional()) logged.producer_id = batch.producer_id();
   Bytes headers = record.headers;
-  if (protocol::RawHeader first; protocol::read_raw_header(headers, first)) logged.header = first.value.value_or(Bytes());
+  if (protocol::RawHeader first; protocol::read_raw_header(headers, first))
+    logged.header = first.value.value_or(Bytes());
   return machine.replay(logged);
 }
 
 /// Returns the offset after the last batch.
-Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, const Partition& partition, Trace& trace) {
+Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes,
+                                    const Partition& partition, Trace& trace) {
   std::int64_t end = 0;
   protocol::BatchIterator batches(bytes);
   while (const std::optional<protocol::BatchView> batch = TRY(batches.next())) {
@@ -38,7 +40,9 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
       const std::int64_t offset = records.offset_of(record);
       const Result<> taken = replay_record(machine, *batch, record, offset);
       if (!taken)
-        trace.emit(record_skipped, {{"partition", partition.name()}, {"offset", offset}, {"error", to_string(taken.error())}});
+        trace.emit(record_skipped, {{"partition", partition.name()},
+                                    {"offset", offset},
+                                    {"error", to_string(taken.error())}});
     }
     end = batch->next_offset();
   }
@@ -48,10 +52,12 @@ Result<std::int64_t> replay_batches(StateMachine& machine, const Slice& bytes, c
 }  // namespace
 
 Outcome<std::int64_t> Shard::replay_into(StateMachine& machine) {
-  const auto replay_from = [&](std::int64_t offset, std::size_t bytes_max) -> Outcome<std::int64_t> {
+  const auto replay_from = [&](std::int64_t offset,
+                               std::size_t bytes_max) -> Outcome<std::int64_t> {
     TRY(wait_committed(no_deadline));
     const PartitionRead read = TRY(partition_->read(offset, bytes_max, true));
-    const Result<std::int64_t> end = replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
+    const Result<std::int64_t> end =
+        replay_batches(machine, read.records.joined(), *partition_, host_.env.trace);
     if (!end) return ApiError(end.error());
     return read.records.empty() ? read.high_watermark : *end;
   };
@@ -75,8 +81,10 @@ Outcome<> Shard::load() {
   reachable(probes::coordinator_loads);
   const std::int64_t read = TRY(replay_into(*machine_));
   loaded_ = true;
-  host_.env.trace.emit(shard_loaded,
-                       {{"partition", partition_->name()}, {"epoch", epoch_}, {"read", read}, {"end", last_append_.end_offset}});
+  host_.env.trace.emit(shard_loaded, {{"partition", partition_->name()},
+                                      {"epoch", epoch_},
+                                      {"read", read},
+                                      {"end", last_append_.end_offset}});
   return step<StateMachine>(std::mem_fn(&StateMachine::loaded));
 }
 

@@ -40,8 +40,11 @@ void Shards::keep_loaded(std::int32_t index) {
     shards_[index] = std::make_shared<Shard>(host_, kind_, random_, partition);
     const ApiError why = shards_[index]->run();
     shards_[index] = nullptr;
-    host_.env.trace.emit(shard_unloaded, {{"partition", partition->name()}, {"epoch", epoch}, {"why", why.message}});
-    if (partition->leader_epoch() == epoch && !sleep_until(after(host_.env.clock.now(), reload_pause))) break;
+    host_.env.trace.emit(
+        shard_unloaded, {{"partition", partition->name()}, {"epoch", epoch}, {"why", why.message}});
+    if (partition->leader_epoch() == epoch &&
+        !sleep_until(after(host_.env.clock.now(), reload_pause)))
+      break;
   }
   shards_.erase(index);
 }
@@ -64,10 +67,13 @@ Outcome<std::shared_ptr<Shard>> Shards::of_key(std::string_view key) const {
 
 Outcome<std::shared_ptr<Shard>> Shards::of_partition(std::int32_t index) const {
   const auto found = shards_.find(index);
-  if (found != shards_.end() && found->second != nullptr && found->second->check_serving()) return found->second;
+  if (found != shards_.end() && found->second != nullptr && found->second->check_serving())
+    return found->second;
   const metadata::TopicImage* topic = host_.image.topic(kind_.topic);
-  const metadata::PartitionRecord* record = topic == nullptr ? nullptr : host_.image.partition(topic->id, index);
-  const bool comes = record != nullptr && record->leader == host_.replicas.broker_id() && host_.replicas.is_registered();
+  const metadata::PartitionRecord* record =
+      topic == nullptr ? nullptr : host_.image.partition(topic->id, index);
+  const bool comes = record != nullptr && record->leader == host_.replicas.broker_id() &&
+                     host_.replicas.is_registered();
   return ApiError(comes ? ErrorCode::coordinator_load_in_progress : ErrorCode::not_coordinator);
 }
 

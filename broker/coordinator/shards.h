@@ -1,5 +1,5 @@
-// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal topic that this broker leads,
-// and finds the shard that holds a key.
+// Shards: the one driver of all coordinators. It keeps a Shard for each partition of an internal
+// topic that this broker leads, and finds the shard that holds a key.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,8 @@ class Shards {
   const ShardKind kind_;
   // Volatile.
   RandomStream random_;
-  std::map<std::int32_t, std::shared_ptr<Shard>> shards_;  // The map has one entry for each fiber. The pointer is null between two loads.
+  /// The map has one entry for each fiber. The pointer is null between two loads.
+  std::map<std::int32_t, std::shared_ptr<Shard>> shards_;
 };
 
 }  // namespace faultline::coordinator

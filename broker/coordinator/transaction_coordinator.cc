@@ -15,7 +15,8 @@ constexpr Duration markers_timeout = 500ms;
 // Returns whether this error is harmless when it comes from a stale coordinator, which does not
 // know yet that it has been replaced.
 bool is_harmless_if_stale(ErrorCode code) {
-  return code == ErrorCode::concurrent_transactions || code == ErrorCode::throttling_quota_exceeded ||
+  return code == ErrorCode::concurrent_transactions ||
+         code == ErrorCode::throttling_quota_exceeded ||
          code == ErrorCode::invalid_transaction_timeout;
 }
 
@@ -27,13 +28,16 @@ TransactionCoordinator::TransactionCoordinator(TransactionHost host, const Broke
                .id_expiration = std::chrono::milliseconds(config.transactional_id_expiration_ms),
                .bytes_max = config.transaction_coordinator_max_bytes,
                .record_bytes_max = config.coordinator_record_bytes_max()},
-      shards_(host_, {.topic = metadata::transactions_topic,
-                      .make_machine = [this] { return std::make_unique<transaction::TransactionMachine>(commons_); },
-                      .stepped = [this](Shard& shard) { markers_.collect(shard); }}),
+      shards_(host_,
+              {.topic = metadata::transactions_topic,
+               .make_machine =
+                   [this] { return std::make_unique<transaction::TransactionMachine>(commons_); },
+               .stepped = [this](Shard& shard) { markers_.collect(shard); }}),
       tasks_(host_.env.tasks),
       markers_(host_, tasks_),
-      add_partitions_manager_(host_, tasks_, config.transaction_partition_verification_enable,
-                              [this](const Addition& addition) { return std::move(add({&addition, 1}).front()); }) {}
+      add_partitions_manager_(
+          host_, tasks_, config.transaction_partition_verification_enable,
+          [this](const Addition& addition) { return std::move(add({&addition, 1}).front()); }) {}
 
 TransactionCoordinator::~TransactionCoordinator() noexcept(false) { stop(); }
 
@@ -49,13 +53,16 @@ Result<> TransactionCoordinator::run() {
 }
 
 Outcome<std::shared_ptr<Shard>> TransactionCoordinator::shard_of(const std::string& id) const {
-  if (id.empty() || id.size() > transaction::transactional_id_bytes_max) return ApiError(ErrorCode::invalid_request);
+  if (id.empty() || id.size() > transaction::transactional_id_bytes_max)
+    return ApiError(ErrorCode::invalid_request);
   return shards_.of_key(id);
 }
 
 // Returns whether the commit or abort of the transaction has completed.
-bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& id, Duration timeout) {
-  const transaction::TransactionMachine::Entry* entry = shard.machine<transaction::TransactionMachine>().find(id);
+bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& id,
+                                              Duration timeout) {
+  const transaction::TransactionMachine::Entry* entry =
+      shard.machine<transaction::TransactionMachine>().find(id);
   if (entry == nullptr || !entry->transaction.is_prepared()) return true;
   const Time deadline = entry->since + timeout;
   Event wakeup;
@@ -63,11 +70,13 @@ bool TransactionCoordinator::wait_for_markers(Shard& shard, const std::string& i
          shard.wait_woken(static_cast<RequestId>(entry->offset), wakeup, deadline).has_value();
 }
 
-Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string& id, const Decide& decision) {
+Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string& id,
+                                                              const Decide& decision) {
   const std::shared_ptr<Shard> shard = TRY(shard_of(id));
   transaction::FreshId fresh;
   for (bool again = false;; again = true) {
-    if (!fresh && shard->machine<transaction::TransactionMachine>().needs_producer_id(id)) fresh = TRY(host_.new_producer_id());
+    if (!fresh && shard->machine<transaction::TransactionMachine>().needs_producer_id(id))
+      fresh = TRY(host_.new_producer_id());
     bool wrote = false;
     Outcome<transaction::Producer> result;
     const auto take_step = [&](transaction::TransactionMachine& machine, Step& step) {
@@ -77,30 +86,39 @@ Outcome<transaction::Producer> TransactionCoordinator::decide(const std::string&
     TRY(shard->decide<transaction::TransactionMachine>(take_step));
     const ErrorCode code = result ? ErrorCode::none : result.error().code;
     if (!wrote && !is_harmless_if_stale(code)) TRY(shard->confirm_leading());
-    if (code != ErrorCode::concurrent_transactions || again || !wait_for_markers(*shard, id, markers_timeout)) return result;
+    if (code != ErrorCode::concurrent_transactions || again ||
+        !wait_for_markers(*shard, id, markers_timeout))
+      return result;
   }
 }
 
-Outcome<transaction::Producer> TransactionCoordinator::init(const std::string& id, std::int32_t timeout_ms,
+Outcome<transaction::Producer> TransactionCoordinator::init(const std::string& id,
+                                                            std::int32_t timeout_ms,
                                                             transaction::Producer expected) {
-  return decide(id, [&](transaction::TransactionMachine& machine, Step& step, transaction::FreshId fresh) {
-    return machine.init(step, id, timeout_ms, expected, fresh);
-  });
+  return decide(
+      id, [&](transaction::TransactionMachine& machine, Step& step, transaction::FreshId fresh) {
+        return machine.init(step, id, timeout_ms, expected, fresh);
+      });
 }
 
-Outcome<transaction::Producer> TransactionCoordinator::end(const std::string& id, const transaction::Ending& ending) {
-  return decide(id, [&](transaction::TransactionMachine& machine, Step& step, transaction::FreshId fresh) {
-    return machine.end(step, id, ending, fresh);
-  });
+Outcome<transaction::Producer> TransactionCoordinator::end(const std::string& id,
+                                                           const transaction::Ending& ending) {
+  return decide(
+      id, [&](transaction::TransactionMachine& machine, Step& step, transaction::FreshId fresh) {
+        return machine.end(step, id, ending, fresh);
+      });
 }
 
-Outcome<TransactionGuard> TransactionCoordinator::add_or_verify(const TransactionClaim& claim, Partition& offsets) {
-  Outcome<TransactionGuard> guard = add_partitions_manager_.add_or_verify(claim, std::array{&offsets}).front();
+Outcome<TransactionGuard> TransactionCoordinator::add_or_verify(const TransactionClaim& claim,
+                                                                Partition& offsets) {
+  Outcome<TransactionGuard> guard =
+      add_partitions_manager_.add_or_verify(claim, std::array{&offsets}).front();
   if (guard) return guard;
   switch (guard.error().code) {
     case ErrorCode::not_leader_or_follower: return ApiError(ErrorCode::not_coordinator);
     case ErrorCode::concurrent_transactions:
-    case ErrorCode::throttling_quota_exceeded: return ApiError(ErrorCode::coordinator_load_in_progress);
+    case ErrorCode::throttling_quota_exceeded:
+      return ApiError(ErrorCode::coordinator_load_in_progress);
     default: return guard;
   }
 }

@@ -1,14 +1,17 @@
 // TransactionCoordinator: this broker's part in transactions. docs/broker/transactions.md describes
 // a transaction from start to end.
 //
-//   Shards of TransactionMachine   decide, for the partitions of __transaction_state that this broker leads
+//   Shards of TransactionMachine   decide, for the partitions of __transaction_state that this
+//                                  broker leads
 //   MarkerSender                   sends the markers of decided transactions
 //   write_markers()                appends markers to the partitions that this broker leads
-//   AddPartitionsToTxnManager      asks the coordinator before a write opens a transaction in one of those partitions
+//   AddPartitionsToTxnManager      asks the coordinator before a write opens a transaction in one
+//                                  of those partitions
 //
-// The coordinator responds to EndTxn when the decision is committed, so the client begins its next transaction while the markers
-// are still being written. The coordinator lets that request wait for the markers. If it returned CONCURRENT_TRANSACTIONS, the
-// client would back off for much longer than the markers take.
+// The coordinator responds to EndTxn when the decision is committed, so the client begins its next
+// transaction while the markers are still being written. The coordinator lets that request wait for
+// the markers. If it returned CONCURRENT_TRANSACTIONS, the client would back off for much longer
+// than the markers take.
 #pragma once
 
 #include <cstdint>
@@ -41,9 +44,11 @@ class TransactionCoordinator {
 
   // These functions suspend. They return INVALID_REQUEST if the id is empty or too long, and pass
   // on the errors of Shards::of_key(), Shard::decide() and transaction::TransactionMachine.
-  Outcome<transaction::Producer> init(const std::string& id, std::int32_t timeout_ms, transaction::Producer expected);
+  Outcome<transaction::Producer> init(const std::string& id, std::int32_t timeout_ms,
+                                      transaction::Producer expected);
   Outcome<transaction::Producer> end(const std::string& id, const transaction::Ending& ending);
-  /// Adds or verifies the partitions of several transactions side by side (transaction_coordinator_add.cc).
+  /// Adds or verifies the partitions of several transactions side by side
+  /// (transaction_coordinator_add.cc).
   std::vector<AdditionResult> add(std::span<const Addition> additions);
   /// Returns the approximate size of the id's record, or 0 if this broker does not know the id.
   /// Does not suspend.
@@ -54,7 +59,8 @@ class TransactionCoordinator {
   Outcome<TransactionGuard> add_or_verify(const TransactionClaim& claim, Partition& offsets);
 
  private:
-  using Decide = std::function<Outcome<transaction::Producer>(transaction::TransactionMachine&, Step&, transaction::FreshId)>;
+  using Decide = std::function<Outcome<transaction::Producer>(transaction::TransactionMachine&,
+                                                              Step&, transaction::FreshId)>;
 
   void stop();
   Outcome<std::shared_ptr<Shard>> shard_of(const std::string& id) const;
@@ -64,7 +70,8 @@ class TransactionCoordinator {
   const TransactionHost host_;
   transaction::Commons commons_;
   Shards shards_;
-  TaskGroup tasks_;  // This group runs the fibers of the two members below. stop() ends these fibers first.
+  /// This group runs the fibers of the two members below. stop() ends these fibers first.
+  TaskGroup tasks_;
   MarkerSender markers_;
   AddPartitionsToTxnManager add_partitions_manager_;
 };

@@ -1,4 +1,5 @@
-// TransactionHost: the parts of the broker that the transaction coordinator uses. All of them outlive the coordinator.
+// TransactionHost: the parts of the broker that the transaction coordinator uses. All of them
+// outlive the coordinator.
 #pragma once
 
 #include <cstdint>

@@ -21,7 +21,7 @@ inline constexpr SessionId no_session = 0;
 
 /// A full fetch request, which lists all of its partitions, has one of these two session epochs.
 /// Both epochs close the session that the request names.
-inline constexpr std::int32_t opening_epoch = 0;  // The client asks for a new session.
+inline constexpr std::int32_t opening_epoch = 0;   // The client asks for a new session.
 inline constexpr std::int32_t closing_epoch = -1;  // The client does not want a new session.
 /// Returns the epoch that follows `epoch`. It wraps around to 1.
 constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
@@ -32,7 +32,8 @@ inline constexpr Duration eviction_age = std::chrono::minutes(2);
 struct Owner {
   std::string principal;
   std::int32_t replica = -1;  // The replica id, if the owner is a follower.
-  std::int64_t broker_epoch = -1;  // The epoch is part of the owner, because another incarnation of a follower has different logs.
+  /// The epoch is part of the owner, because another incarnation of a follower has different logs.
+  std::int64_t broker_epoch = -1;
 
   bool operator==(const Owner&) const = default;
 };
@@ -44,19 +45,23 @@ struct Limits {
 
 enum class Verdict : std::uint8_t { accepted, not_found, wrong_epoch, wrong_topic_naming };
 
-/// A session is *busy* from open() or resume() until release(). A busy session is not evicted. If it is closed, it counts
-/// against the limits until it is released, because its request still has the memory.
+/// A session is *busy* from open() or resume() until release(). A busy session is not evicted. If
+/// it is closed, it counts against the limits until it is released, because its request still has
+/// the memory.
 class SessionCache {
  public:
   explicit SessionCache(const Limits& limits) : limits_(limits) {}
 
-  /// Creates a busy session with the first free id at or after `sample`. If the owner is a follower,
-  /// closes its other sessions. Returns no_session if the cache has no capacity.
-  SessionId open(std::uint32_t sample, const Owner& owner, bool has_topic_ids, std::size_t bytes, Time now);
+  /// Creates a busy session with the first free id at or after `sample`. If the owner is a
+  /// follower, closes its other sessions. Returns no_session if the cache has no capacity.
+  SessionId open(std::uint32_t sample, const Owner& owner, bool has_topic_ids, std::size_t bytes,
+                 Time now);
   /// Checks an incremental request, and makes the session busy if the request is accepted. Another
   /// owner's session counts as not found.
-  Verdict resume(SessionId id, std::int32_t epoch, const Owner& owner, bool has_topic_ids, Time now);
-  /// Requires: the session is busy. Returns: whether there is capacity for the new size; if not, nothing has changed.
+  Verdict resume(SessionId id, std::int32_t epoch, const Owner& owner, bool has_topic_ids,
+                 Time now);
+  /// Requires: the session is busy. Returns: whether there is capacity for the new size; if not,
+  /// nothing has changed.
   bool resize(SessionId id, std::size_t bytes, Time now);
   /// Requires: the session is busy.
   void release(SessionId id);
@@ -80,7 +85,8 @@ class SessionCache {
     bool closed = false;
   };
 
-  bool make_capacity(std::size_t more_sessions, std::size_t more_bytes, std::size_t claimant_bytes, Time now);
+  bool make_capacity(std::size_t more_sessions, std::size_t more_bytes, std::size_t claimant_bytes,
+                     Time now);
   void end(SessionId id);
   void erase(SessionId id);
 

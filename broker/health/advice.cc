@@ -12,7 +12,8 @@ struct TopicFacts {
   std::int32_t replicas = INT32_MAX;  // The lowest replica count among the topic's partitions.
   std::optional<std::int32_t> min_isr;
   bool elects_unclean = false;
-  bool lies_in_one_rack = false;  // Whether some partition has all replicas in one rack, although the cluster has several racks.
+  // Whether some partition has all replicas in one rack, although the cluster has several racks.
+  bool lies_in_one_rack = false;
 };
 
 struct AdviceRule {
@@ -24,18 +25,26 @@ struct AdviceRule {
 
 constexpr auto advice_rules = std::to_array<AdviceRule>({
     {"one_replica", [](const TopicFacts& topic) { return topic.replicas == 1; },
-     "replication factor 1: a partition is offline while its broker is down, and is lost with that broker's disk",
+     "replication factor 1: a partition is offline while its broker is down, and is lost with that "
+     "broker's disk",
      "give each partition three replicas on three brokers, with `faultline reassign start`"},
-    {"min_isr_of_one", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.min_isr == 1; },
-     "min.insync.replicas=1: a leader may acknowledge alone, and those records are lost if it then fails",
+    {"min_isr_of_one",
+     [](const TopicFacts& topic) { return topic.replicas > 1 && topic.min_isr == 1; },
+     "min.insync.replicas=1: a leader may acknowledge alone, and those records are lost if it then "
+     "fails",
      "set min.insync.replicas=2, with three replicas"},
-    {"min_isr_of_all", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.min_isr >= topic.replicas; },
-     "min.insync.replicas is as high as the replication factor: writes stop whenever one broker restarts",
+    {"min_isr_of_all",
+     [](const TopicFacts& topic) { return topic.replicas > 1 && topic.min_isr >= topic.replicas; },
+     "min.insync.replicas is as high as the replication factor: writes stop whenever one broker "
+     "restarts",
      "set min.insync.replicas=2, with three replicas"},
-    {"unclean_election", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.elects_unclean; },
-     "unclean.leader.election.enable=true: a replica that lacks acknowledged records may become the leader",
+    {"unclean_election",
+     [](const TopicFacts& topic) { return topic.replicas > 1 && topic.elects_unclean; },
+     "unclean.leader.election.enable=true: a replica that lacks acknowledged records may become "
+     "the leader",
      "set unclean.leader.election.enable=false"},
-    {"one_rack", [](const TopicFacts& topic) { return topic.replicas > 1 && topic.lies_in_one_rack; },
+    {"one_rack",
+     [](const TopicFacts& topic) { return topic.replicas > 1 && topic.lies_in_one_rack; },
      "all replicas of a partition are in one rack, so they fail together",
      "move a replica into another rack, with `faultline reassign start`"},
 });
@@ -49,7 +58,8 @@ std::size_t count_of_racks(const Observation& seen, const std::vector<std::int32
   return racks.size();
 }
 
-TopicFacts facts_of(const Observation& seen, const std::string& name, const client::TopicMetadata& topic) {
+TopicFacts facts_of(const Observation& seen, const std::string& name,
+                    const client::TopicMetadata& topic) {
   std::vector<std::int32_t> brokers_in_racks;
   for (const auto& [broker, rack] : seen.racks) brokers_in_racks.push_back(broker);
   const bool has_several_racks = count_of_racks(seen, brokers_in_racks) > 1;
@@ -59,7 +69,8 @@ TopicFacts facts_of(const Observation& seen, const std::string& name, const clie
   facts.elects_unclean = seen.with_unclean_election.contains(name);
   for (const auto& [index, partition] : topic.partitions) {
     facts.replicas = std::min(facts.replicas, static_cast<std::int32_t>(partition.replicas.size()));
-    if (has_several_racks && count_of_racks(seen, partition.replicas) == 1) facts.lies_in_one_rack = true;
+    if (has_several_racks && count_of_racks(seen, partition.replicas) == 1)
+      facts.lies_in_one_rack = true;
   }
   return facts;
 }
@@ -68,7 +79,8 @@ TopicFacts facts_of(const Observation& seen, const std::string& name, const clie
 
 std::vector<Advice> advise(const Observation& seen) {
   std::vector<Advice> all;
-  for (const AdviceRule& rule : advice_rules) all.push_back({rule.id, std::string(rule.what), std::string(rule.remedy), {}});
+  for (const AdviceRule& rule : advice_rules)
+    all.push_back({rule.id, std::string(rule.what), std::string(rule.remedy), {}});
 
   for (const auto& [name, topic] : seen.topics) {
     const TopicFacts facts = facts_of(seen, name, topic);
@@ -78,10 +90,12 @@ std::vector<Advice> advise(const Observation& seen) {
   }
   std::erase_if(all, [](const Advice& advice) { return advice.topics.empty(); });
 
-  const bool has_few_voters = seen.quorum && !seen.quorum->voters.empty() && seen.quorum->voters.size() < 3;
+  const bool has_few_voters =
+      seen.quorum && !seen.quorum->voters.empty() && seen.quorum->voters.size() < 3;
   if (has_few_voters && seen.brokers.size() > 1) {
     all.push_back({"few_voters",
-                   "the metadata quorum has fewer than three voters: while one is down, no partition gets a new leader",
+                   "the metadata quorum has fewer than three voters: while one is down, no "
+                   "partition gets a new leader",
                    "run three controllers, and make them voters with `faultline quorum add`",
                    {}});
   }

@@ -1,7 +1,8 @@
 // Finds settings that work today, but lose records or stop writes when one server fails. Like
 // diagnose(), this is a pure function.
 //
-// Source: Apache Kafka's documentation of min.insync.replicas, unclean.leader.election.enable and broker.rack.
+// Source: Apache Kafka's documentation of min.insync.replicas, unclean.leader.election.enable and
+// broker.rack.
 #pragma once
 
 #include <string>

@@ -37,7 +37,8 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
     problems.push_back(
         {"no_quorum_leader",
          Severity::critical,
-         "no leader of the metadata quorum responds: nothing fails over, and the other findings may be out of date",
+         "no leader of the metadata quorum responds: nothing fails over, and the other findings "
+         "may be out of date",
          "start the controllers that are down; a majority of them must run and reach each other",
          {},
          {}});
@@ -47,7 +48,8 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
   const auto leader = std::ranges::find(quorum.voters, quorum.leader, &client::QuorumReplica::id);
   const std::int64_t now_ms = leader == quorum.voters.end() ? -1 : leader->last_fetch_ms;
   for (const std::int32_t node : quorum.other_history) {
-    problems.push_back(other_history(fmt::format("node {} has another history than the leader of the metadata quorum", node)));
+    problems.push_back(other_history(
+        fmt::format("node {} has another history than the leader of the metadata quorum", node)));
     problems.back().nodes = {node};
   }
 
@@ -66,38 +68,41 @@ void check_quorum(const client::QuorumDescription& quorum, Problems& problems) {
       continue;
     }
 
-    problems.push_back(
-        {"lagging_voter",
-         Severity::warning,
-         fmt::format("voter {} of the metadata quorum {}", voter.id, what),
-         fmt::format("start node {0}, or check its network and disk; if it is gone permanently: `faultline quorum remove {0}`",
-                     voter.id),
-         {voter.id},
-         {}});
+    problems.push_back({"lagging_voter",
+                        Severity::warning,
+                        fmt::format("voter {} of the metadata quorum {}", voter.id, what),
+                        fmt::format("start node {0}, or check its network and disk; if it is gone "
+                                    "permanently: `faultline quorum remove {0}`",
+                                    voter.id),
+                        {voter.id},
+                        {}});
   }
 }
 
 /// A recovery leaves one voter, and the operator has to add the others.
 void check_sole_voter(const client::QuorumDescription& quorum, Problems& problems) {
   if (quorum.voters.size() != 1 || quorum.non_voting_controllers.empty()) return;
-  problems.push_back({"sole_voter",
-                      Severity::warning,
-                      fmt::format("node {} is the only voter of the metadata quorum; the other controllers ({}) only observe",
-                                  quorum.voters.front().id, fmt::join(quorum.non_voting_controllers, ", ")),
-                      "make each of them a voter with `faultline quorum add NODE --listener HOST:PORT`",
-                      quorum.non_voting_controllers,
-                      {}});
+  problems.push_back(
+      {"sole_voter",
+       Severity::warning,
+       fmt::format("node {} is the only voter of the metadata quorum; the other controllers ({}) "
+                   "only observe",
+                   quorum.voters.front().id, fmt::join(quorum.non_voting_controllers, ", ")),
+       "make each of them a voter with `faultline quorum add NODE --listener HOST:PORT`",
+       quorum.non_voting_controllers,
+       {}});
 }
 
 void check_brokers(const Observation& seen, Problems& problems) {
   for (const auto& [id, error] : seen.unreachable) {
-    problems.push_back({"unreachable_broker",
-                        Severity::critical,
-                        fmt::format("broker {} is advertised to clients at {}, but does not respond: {}", id,
-                                    to_string(seen.brokers.at(id)), error),
-                        "check that it runs, and that clients can reach the address in its advertised.listeners",
-                        {id},
-                        {}});
+    problems.push_back(
+        {"unreachable_broker",
+         Severity::critical,
+         fmt::format("broker {} is advertised to clients at {}, but does not respond: {}", id,
+                     to_string(seen.brokers.at(id)), error),
+         "check that it runs, and that clients can reach the address in its advertised.listeners",
+         {id},
+         {}});
   }
 
   std::map<std::int32_t, std::size_t> absent;  // The number of replicas on each absent broker.
@@ -112,14 +117,15 @@ void check_brokers(const Observation& seen, Problems& problems) {
 
   for (const auto& [id, replicas] : absent) {
     const bool is_fenced = seen.fenced.contains(id);
-    problems.push_back(
-        {is_fenced ? "fenced_broker" : "missing_broker",
-         Severity::warning,
-         fmt::format("broker {} is {}; it has {}", id, is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
-         fmt::format(
-             "start it, or read its log; if it is gone permanently: `faultline reassign drain {0}`, `faultline unregister {0}`", id),
-         {id},
-         {}});
+    problems.push_back({is_fenced ? "fenced_broker" : "missing_broker",
+                        Severity::warning,
+                        fmt::format("broker {} is {}; it has {}", id,
+                                    is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
+                        fmt::format("start it, or read its log; if it is gone permanently: "
+                                    "`faultline reassign drain {0}`, `faultline unregister {0}`",
+                                    id),
+                        {id},
+                        {}});
   }
 }
 
@@ -129,13 +135,15 @@ std::int64_t free_percent_of(const client::LogDirDescription& directory) {
   return directory.usable_bytes / std::max<std::int64_t>(directory.total_bytes / 100, 1);
 }
 
-void check_directory(std::int32_t broker, const client::LogDirDescription& directory, bool refuses_writes, Problems& problems) {
+void check_directory(std::int32_t broker, const client::LogDirDescription& directory,
+                     bool refuses_writes, Problems& problems) {
   const std::string name = fmt::format("data directory {} of broker {}", directory.path, broker);
   if (directory.error != protocol::ErrorCode::none) {
     problems.push_back({"offline_directory",
                         Severity::critical,
                         fmt::format("{} is offline: {}", name, to_string(directory.error)),
-                        "repair or replace the disk, and restart the broker; it copies the replicas from their leaders",
+                        "repair or replace the disk, and restart the broker; it copies the "
+                        "replicas from their leaders",
                         {broker},
                         {}});
     return;
@@ -147,35 +155,38 @@ void check_directory(std::int32_t broker, const client::LogDirDescription& direc
   const bool is_full = refuses_writes || percent < full_percent;
   std::string what = name + (refuses_writes ? " refuses writes" : "");
   if (percent >= 0)
-    what += fmt::format("{} has {} % free ({} MiB)", refuses_writes ? ", and" : "", percent, directory.usable_bytes >> 20);
-  problems.push_back(
-      {is_full ? "full_directory" : "nearly_full_directory",
-       is_full ? Severity::critical : Severity::warning,
-       what,
-       is_nearly_full
-           ? "lower retention.ms or retention.bytes of large topics, move replicas with `faultline reassign`, or add space"
-           : "free more space than disk.reserve.bytes keeps, or lower that; check the volume's quota and its inodes",
-       {broker},
-       {}});
+    what += fmt::format("{} has {} % free ({} MiB)", refuses_writes ? ", and" : "", percent,
+                        directory.usable_bytes >> 20);
+  problems.push_back({is_full ? "full_directory" : "nearly_full_directory",
+                      is_full ? Severity::critical : Severity::warning,
+                      what,
+                      is_nearly_full ? "lower retention.ms or retention.bytes of large topics, "
+                                       "move replicas with `faultline reassign`, or add space"
+                                     : "free more space than disk.reserve.bytes keeps, or lower "
+                                       "that; check the volume's quota and its inodes",
+                      {broker},
+                      {}});
 }
 
 void check_directories(const Observation& seen, Problems& problems) {
   for (const auto& [broker, directories] : seen.directories) {
     const auto told = seen.full_directories.find(broker);
-    std::vector<std::string> full = told == seen.full_directories.end() ? std::vector<std::string>() : told->second;
+    std::vector<std::string> full =
+        told == seen.full_directories.end() ? std::vector<std::string>() : told->second;
     for (const client::LogDirDescription& directory : directories)
       check_directory(broker, directory, std::erase(full, directory.path) > 0, problems);
 
     // The remaining full directories have no description, which happens only if a directory has no
     // logs.
     for (const std::string& path : full) {
-      problems.push_back(
-          {"full_directory",
-           Severity::critical,
-           fmt::format("metadata directory {} of broker {} is full: the broker stalls when its reserve is used up", path, broker),
-           "remove other files from that volume, or add space",
-           {broker},
-           {}});
+      problems.push_back({"full_directory",
+                          Severity::critical,
+                          fmt::format("metadata directory {} of broker {} is full: the broker "
+                                      "stalls when its reserve is used up",
+                                      path, broker),
+                          "remove other files from that volume, or add space",
+                          {broker},
+                          {}});
     }
   }
 }
@@ -189,24 +200,29 @@ void check_repairs(const Observation& seen, Problems& problems) {
       }
     }
     if (partitions.empty()) continue;
-    problems.push_back({"failed_repair",
-                        Severity::critical,
-                        fmt::format("broker {} cannot repair damaged records in {}: consumers cannot read past them on this broker", broker,
-                                    counted(partitions.size(), "partition")),
-                        "start the other replicas; if none has the records, see `faultline salvage --help`",
-                        {broker},
-                        partitions});
+    problems.push_back(
+        {"failed_repair",
+         Severity::critical,
+         fmt::format("broker {} cannot repair damaged records in {}: consumers cannot read past "
+                     "them on this broker",
+                     broker, counted(partitions.size(), "partition")),
+         "start the other replicas; if none has the records, see `faultline salvage --help`",
+         {broker},
+         partitions});
   }
 }
 
 void check_quorum_ports(const Observation& seen, Problems& problems) {
   if (seen.open_quorum_ports.empty()) return;
-  const std::vector<std::int32_t> nodes(seen.open_quorum_ports.begin(), seen.open_quorum_ports.end());
+  const std::vector<std::int32_t> nodes(seen.open_quorum_ports.begin(),
+                                        seen.open_quorum_ports.end());
   problems.push_back(
       {"open_quorum_port",
        Severity::warning,
-       fmt::format("clients need a login, but the quorum's port of {} admits peers without one", brokers_named(nodes)),
-       "give that listener TLS, set listener.name.controller.ssl.client.auth=required, and restart the nodes one by one",
+       fmt::format("clients need a login, but the quorum's port of {} admits peers without one",
+                   brokers_named(nodes)),
+       "give that listener TLS, set listener.name.controller.ssl.client.auth=required, and restart "
+       "the nodes one by one",
        nodes,
        {}});
 }
@@ -217,11 +233,13 @@ struct Affected {
   std::set<std::int32_t> brokers;
 
   /// `remedy` contains a placeholder for the brokers.
-  void report(std::string_view id, Severity severity, std::string_view state, std::string_view remedy, Problems& problems) const {
+  void report(std::string_view id, Severity severity, std::string_view state,
+              std::string_view remedy, Problems& problems) const {
     if (partitions.empty()) return;
     const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());
-    problems.push_back({id, severity, fmt::format("{} {}", counted(partitions.size(), "partition"), state),
-                        fmt::format(fmt::runtime(remedy), brokers_named(nodes)), nodes, partitions});
+    problems.push_back(
+        {id, severity, fmt::format("{} {}", counted(partitions.size(), "partition"), state),
+         fmt::format(fmt::runtime(remedy), brokers_named(nodes)), nodes, partitions});
   }
 };
 
@@ -238,7 +256,8 @@ void check_partitions(const Observation& seen, Problems& problems) {
       Affected* affected = nullptr;
       if (partition.leader < 0) {
         affected = &offline;
-      } else if (partition.isr.size() < replication::effective_min_isr(min_isr, partition.replicas.size())) {
+      } else if (partition.isr.size() <
+                 replication::effective_min_isr(min_isr, partition.replicas.size())) {
         affected = &below_minimum;
       } else if (partition.isr.size() + adding.size() < partition.replicas.size()) {
         affected = &under_replicated;
@@ -247,18 +266,25 @@ void check_partitions(const Observation& seen, Problems& problems) {
 
       affected->partitions.push_back({name, index});
       for (const std::int32_t replica : partition.replicas) {
-        if (affected == &offline || !contains(partition.isr, replica)) affected->brokers.insert(replica);
+        if (affected == &offline || !contains(partition.isr, replica))
+          affected->brokers.insert(replica);
       }
     }
   }
 
-  offline.report("offline_partitions", Severity::critical, "without a leader: clients can neither read nor write",
-                 "bring back the replicas on {}; as a last resort `faultline leaders elect --unclean` may lose records",
+  offline.report("offline_partitions", Severity::critical,
+                 "without a leader: clients can neither read nor write",
+                 "bring back the replicas on {}; as a last resort `faultline leaders elect "
+                 "--unclean` may lose records",
                  problems);
-  below_minimum.report("under_min_isr", Severity::critical, "below min.insync.replicas: writes with acks=all are refused",
-                       "bring back the replicas on {}; a broker that runs needs time to catch up", problems);
-  under_replicated.report("under_replicated", Severity::warning, "with replicas that are not in sync",
-                          "bring back the replicas on {}, and stop no other broker until they have caught up", problems);
+  below_minimum.report("under_min_isr", Severity::critical,
+                       "below min.insync.replicas: writes with acks=all are refused",
+                       "bring back the replicas on {}; a broker that runs needs time to catch up",
+                       problems);
+  under_replicated.report(
+      "under_replicated", Severity::warning, "with replicas that are not in sync",
+      "bring back the replicas on {}, and stop no other broker until they have caught up",
+      problems);
 }
 
 void check_transactions(const Observation& seen, Problems& problems) {
@@ -267,7 +293,8 @@ void check_transactions(const Observation& seen, Problems& problems) {
   for (const client::OpenTransaction& open : seen.hanging) partitions.insert(open.partition);
   problems.push_back({"hanging_transactions",
                       Severity::critical,
-                      counted(seen.hanging.size(), "hanging transaction") + ": consumers with read_committed are blocked",
+                      counted(seen.hanging.size(), "hanging transaction") +
+                          ": consumers with read_committed are blocked",
                       "end them with `faultline transaction abort --hanging --topic TOPIC`",
                       {},
                       {partitions.begin(), partitions.end()}});
@@ -291,7 +318,8 @@ std::vector<Problem> diagnose(const Observation& seen) {
   check_quorum_ports(seen, problems);
   Problems ordered;
   for (const Severity severity : {Severity::critical, Severity::warning})
-    std::ranges::copy_if(problems, std::back_inserter(ordered), [&](const Problem& one) { return one.severity == severity; });
+    std::ranges::copy_if(problems, std::back_inserter(ordered),
+                         [&](const Problem& one) { return one.severity == severity; });
   return ordered;
 }
 

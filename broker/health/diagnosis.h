@@ -13,7 +13,7 @@ namespace faultline::health {
 
 enum class Severity : std::uint8_t {
   critical,  // Clients are affected now.
-  warning,  // Clients will be affected after one more failure, or after some time.
+  warning,   // Clients will be affected after one more failure, or after some time.
 };
 
 struct Problem {
@@ -21,7 +21,7 @@ struct Problem {
   Severity severity = Severity::warning;
   std::string what;
   std::string remedy;
-  std::vector<std::int32_t> nodes;  // The nodes to which the remedy applies.
+  std::vector<std::int32_t> nodes;         // The nodes to which the remedy applies.
   std::vector<TopicPartition> partitions;  // All affected partitions.
 };
 

@@ -15,15 +15,18 @@ namespace {
 client::ConnectionConfig without_login(client::ConnectionConfig config) {
   if (config.security == nullptr) return config;
   const auto security = std::make_shared<client::ClientSecurity>(*config.security);
-  security->protocol = uses_tls(security->protocol) ? protocol::SecurityProtocol::ssl : protocol::SecurityProtocol::plaintext;
+  security->protocol = uses_tls(security->protocol) ? protocol::SecurityProtocol::ssl
+                                                    : protocol::SecurityProtocol::plaintext;
   config.security = security;
   return config;
 }
 
-client::ClientResult<std::string> ask_for_conflict(Env& env, const Endpoint& node, const client::ConnectionConfig& config,
+client::ClientResult<std::string> ask_for_conflict(Env& env, const Endpoint& node,
+                                                   const client::ConnectionConfig& config,
                                                    Time deadline) {
   TaskGroup fibers(env.tasks);
-  const std::unique_ptr<client::Connection> connection = TRY(client::Connection::open(env, fibers, node, config, deadline));
+  const std::unique_ptr<client::Connection> connection =
+      TRY(client::Connection::open(env, fibers, node, config, deadline));
   const protocol::ApiVersionsRequest request{client::software_name, client::software_version};
   return TRY(connection->call(request, {.deadline = deadline})).history_conflict;
 }
@@ -36,7 +39,8 @@ std::vector<Problem> find_left_out(Env& env, const client::ClusterConfig& cluste
   TaskGroup asking(env.tasks);
   for (std::size_t i = 0; i < conflicts.size(); ++i) {
     asking.spawn("health", [&, i] {
-      if (const auto conflict = ask_for_conflict(env, cluster.bootstrap[i], config, deadline)) conflicts[i] = *conflict;
+      if (const auto conflict = ask_for_conflict(env, cluster.bootstrap[i], config, deadline))
+        conflicts[i] = *conflict;
     });
   }
   asking.join();

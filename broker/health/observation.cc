@@ -21,7 +21,8 @@ bool is_absence(const ClientError& error) {
 
 class Observer {
  public:
-  Observer(client::Admin& admin, const std::function<Time()>& deadline) : admin_(admin), deadline_(deadline) {}
+  Observer(client::Admin& admin, const std::function<Time()>& deadline)
+      : admin_(admin), deadline_(deadline) {}
 
   client::ClientResult<Observation> run() {
     seen_.topics = TRY(admin_.list_topics(deadline_()));
@@ -79,28 +80,36 @@ class Observer {
   void ask_for_settings() {
     protocol::DescribeConfigsRequest request;
     for (const auto& [name, topic] : seen_.topics)
-      request.resources.push_back(
-          {static_cast<std::int8_t>(client::ResourceType::topic), name, std::vector<std::string>{min_isr_key, unclean_key}});
+      request.resources.push_back({static_cast<std::int8_t>(client::ResourceType::topic), name,
+                                   std::vector<std::string>{min_isr_key, unclean_key}});
     if (request.resources.empty()) return;
 
     client::Cluster& cluster = admin_.cluster();
     const client::CallOptions options{.deadline = deadline_()};
-    const auto response = seen_.directories.empty() ? cluster.call_any(request, options)
-                                                    : cluster.call(seen_.directories.begin()->first, request, options);
+    const auto response = seen_.directories.empty()
+                              ? cluster.call_any(request, options)
+                              : cluster.call(seen_.directories.begin()->first, request, options);
     if (!checked(min_isr_key, response)) return;
     for (const auto& topic : response->results) {
-      if (topic.error_code != protocol::ErrorCode::none) seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
+      if (topic.error_code != protocol::ErrorCode::none)
+        seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
       for (const auto& entry : topic.configs) {
         if (entry.name == min_isr_key)
-          seen_.min_isr[topic.resource_name] = integer_value<std::int32_t>(entry.value.value_or("")).value_or(1);
-        if (entry.name == unclean_key && entry.value == "true") seen_.with_unclean_election.insert(topic.resource_name);
+          seen_.min_isr[topic.resource_name] =
+              integer_value<std::int32_t>(entry.value.value_or("")).value_or(1);
+        if (entry.name == unclean_key && entry.value == "true")
+          seen_.with_unclean_election.insert(topic.resource_name);
       }
     }
   }
 
   void ask_for_reassignments() {
-    const auto is_short = [](const auto& entry) { return entry.second.isr.size() < entry.second.replicas.size(); };
-    const auto has_short_partition = [&](const auto& entry) { return std::ranges::any_of(entry.second.partitions, is_short); };
+    const auto is_short = [](const auto& entry) {
+      return entry.second.isr.size() < entry.second.replicas.size();
+    };
+    const auto has_short_partition = [&](const auto& entry) {
+      return std::ranges::any_of(entry.second.partitions, is_short);
+    };
     if (std::ranges::none_of(seen_.topics, has_short_partition)) return;
     if (seen_.quorum && seen_.quorum->leader < 0) return;
 
@@ -133,7 +142,8 @@ class Observer {
 
 }  // namespace
 
-client::ClientResult<Observation> observe(client::Admin& admin, const std::function<Time()>& deadline) {
+client::ClientResult<Observation> observe(client::Admin& admin,
+                                          const std::function<Time()>& deadline) {
   return Observer(admin, deadline).run();
 }
 

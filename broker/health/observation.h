@@ -26,18 +26,22 @@ struct Observation {
   /// Directories that refuse writes, as reported by their broker.
   std::map<std::int32_t, std::vector<std::string>> full_directories;
   std::set<std::int32_t> open_quorum_ports;
-  std::optional<client::QuorumDescription> quorum;  // The leader in this description is -1 if no leader has responded.
+  /// The leader in this description is -1 if no leader has responded.
+  std::optional<client::QuorumDescription> quorum;
   std::map<std::int32_t, std::string> racks;  // The rack of each broker that has a rack.
   std::map<std::string, std::int32_t> min_isr;
   std::set<std::string> with_unclean_election;
-  std::map<TopicPartition, client::Reassignment> reassignments;  // The reassignments are requested only if a partition lacks in-sync replicas.
+  /// The reassignments are requested only if a partition lacks in-sync replicas.
+  std::map<TopicPartition, client::Reassignment> reassignments;
   std::vector<client::OpenTransaction> hanging;
-  /// The checks that could not be made, each with the reason: the cluster does not serve the request, or refuses this client.
+  /// The checks that could not be made, each with the reason: the cluster does not serve the
+  /// request, or refuses this client.
   std::map<std::string, std::string> not_checked;
 };
 
 /// `deadline` returns the deadline for an operation that begins now. Suspends. Errors: no broker
 /// has sent its metadata.
-client::ClientResult<Observation> observe(client::Admin& admin, const std::function<Time()>& deadline);
+client::ClientResult<Observation> observe(client::Admin& admin,
+                                          const std::function<Time()>& deadline);
 
 }  // namespace faultline::health

@@ -12,10 +12,12 @@
 namespace faultline {
 
 std::optional<std::string> PartitionLog::check_invariants() const {
-  if (fence_.has_value() || closed_) return std::nullopt;  // A fenced or closed log may have stopped in the middle of an operation. Recovery checks the remaining files.
+  // A fenced or closed log may have stopped in the middle of an operation. Recovery checks the
+  // remaining files.
+  if (fence_.has_value() || closed_) return std::nullopt;
   if (log_start_ > durable_end_ || durable_end_ > written_end_ || written_end_ > log_end_) {
-    return fmt::format("start {}, durable end {}, written end {} and end {} are out of order", log_start_, durable_end_,
-                       written_end_, log_end_);
+    return fmt::format("start {}, durable end {}, written end {} and end {} are out of order",
+                       log_start_, durable_end_, written_end_, log_end_);
   }
   if (auto broken = check_caches()) return broken;
   if (auto broken = check_checkpoints()) return broken;
@@ -27,23 +29,29 @@ std::optional<std::string> PartitionLog::check_caches() const {
   const EpochStart* before = nullptr;
   for (const EpochStart& entry : epochs_.entries()) {
     if (entry.start_offset > log_end_) {
-      return fmt::format("epoch {} starts at {}, past the end {}", entry.epoch, entry.start_offset, log_end_);
+      return fmt::format("epoch {} starts at {}, past the end {}", entry.epoch, entry.start_offset,
+                         log_end_);
     }
-    const bool grows = before == nullptr || (entry.epoch > before->epoch && entry.start_offset >= before->start_offset);
-    if (!grows) return fmt::format("epoch {} at {} does not go on from {}", entry.epoch, entry.start_offset, before->epoch);
+    const bool grows = before == nullptr ||
+                       (entry.epoch > before->epoch && entry.start_offset >= before->start_offset);
+    if (!grows)
+      return fmt::format("epoch {} at {} does not go on from {}", entry.epoch, entry.start_offset,
+                         before->epoch);
     before = &entry;
   }
 
   for (const auto& [id, entry] : producers_.entries()) {
     if (entry.last_offset >= log_end_) {
-      return fmt::format("producer {} is known to have written {}, and the log ends at {}", id, entry.last_offset, log_end_);
+      return fmt::format("producer {} is known to have written {}, and the log ends at {}", id,
+                         entry.last_offset, log_end_);
     }
   }
 
   if (durable_end_ < log_end_) {
     for (const auto& [id, entry] : producers_.entries_at(durable_end_)) {
       if (entry.last_offset >= durable_end_) {
-        return fmt::format("producer {} is known to have written {} by the durable end {}", id, entry.last_offset, durable_end_);
+        return fmt::format("producer {} is known to have written {} by the durable end {}", id,
+                           entry.last_offset, durable_end_);
       }
     }
   }
@@ -59,13 +67,16 @@ std::optional<std::string> PartitionLog::check_caches() const {
 std::optional<std::string> PartitionLog::check_checkpoints() const {
   const auto& [log, epochs, producers] = checkpoints_.contents();
   if (log && log->recovery_point > durable_end_) {
-    return fmt::format("the recovery point {} is beyond the durable end {}", log->recovery_point, durable_end_);
+    return fmt::format("the recovery point {} is beyond the durable end {}", log->recovery_point,
+                       durable_end_);
   }
   if (log && log->log_start != log_start_) {
-    return fmt::format("the log starts at {}, and at {} by the checkpoint", log_start_, log->log_start);
+    return fmt::format("the log starts at {}, and at {} by the checkpoint", log_start_,
+                       log->log_start);
   }
   if (producers && producers->end_offset > durable_end_) {
-    return fmt::format("the producers are saved as of {}, beyond the durable end {}", producers->end_offset, durable_end_);
+    return fmt::format("the producers are saved as of {}, beyond the durable end {}",
+                       producers->end_offset, durable_end_);
   }
   return std::nullopt;
 }

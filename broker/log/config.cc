@@ -25,17 +25,24 @@ Result<> LogConfig::validate() const {
   constexpr std::int64_t header = batch_header_bytes;
   constexpr std::int64_t unlimited = std::numeric_limits<std::int64_t>::max();
   const Range ranges[] = {
-      {"segment.bytes", segment_bytes, header, int32_max},          {"segment.ms", segment_ms, 1, longest_ms},
-      {"index.interval.bytes", index_interval_bytes, 0, int32_max}, {"retention.ms", retention_ms, -1, longest_ms},
-      {"retention.bytes", retention_bytes, -1, unlimited},          {"flush.messages", flush_messages, 1, unlimited},
-      {"max.message.bytes", max_message_bytes, 0, int32_max},       {"file.delete.delay.ms", file_delete_delay_ms, 0, longest_ms},
-      {"log.tail.cache.bytes", tail_cache_bytes, 0, unlimited},     {"log.checkpoint.bytes", checkpoint_bytes, 1, unlimited},
-      {"log.io.timeout.ms", io_timeout_ms, 1, longest_ms},          {"log.retention.grace.ms", retention_grace_ms, 0, longest_ms},
+      {"segment.bytes", segment_bytes, header, int32_max},
+      {"segment.ms", segment_ms, 1, longest_ms},
+      {"index.interval.bytes", index_interval_bytes, 0, int32_max},
+      {"retention.ms", retention_ms, -1, longest_ms},
+      {"retention.bytes", retention_bytes, -1, unlimited},
+      {"flush.messages", flush_messages, 1, unlimited},
+      {"max.message.bytes", max_message_bytes, 0, int32_max},
+      {"file.delete.delay.ms", file_delete_delay_ms, 0, longest_ms},
+      {"log.tail.cache.bytes", tail_cache_bytes, 0, unlimited},
+      {"log.checkpoint.bytes", checkpoint_bytes, 1, unlimited},
+      {"log.io.timeout.ms", io_timeout_ms, 1, longest_ms},
+      {"log.retention.grace.ms", retention_grace_ms, 0, longest_ms},
   };
   for (const Range& range : ranges) {
     if (range.value >= range.low && range.value <= range.high) continue;
-    return Error(Errc::invalid_argument, std::string(range.name) + " is " + std::to_string(range.value) + ", expected " +
-                                             std::to_string(range.low) + " to " + std::to_string(range.high));
+    return Error(Errc::invalid_argument,
+                 std::string(range.name) + " is " + std::to_string(range.value) + ", expected " +
+                     std::to_string(range.low) + " to " + std::to_string(range.high));
   }
   return {};
 }

@@ -23,20 +23,24 @@ struct LogConfig {
   std::int64_t segment_ms = std::int64_t{7} * 24 * 3600 * 1000;
   std::int64_t index_interval_bytes = 4096;
   std::int64_t retention_ms = std::int64_t{7} * 24 * 3600 * 1000;  // -1 means forever.
-  std::int64_t retention_bytes = -1;  // -1 means no limit.
+  std::int64_t retention_bytes = -1;                               // -1 means no limit.
   /// 1: sync before acknowledging (group commit); more: sync after this many records
   std::int64_t flush_messages = 1;
   std::int64_t max_message_bytes = 1048588;
   std::int64_t file_delete_delay_ms = 60000;
   bool deletes = true;  // Whether cleanup.policy includes "delete", which enables retention.
-  std::optional<compaction::Policy> compaction{};  // This field is set if cleanup.policy includes "compact".
+  /// This field is set if cleanup.policy includes "compact".
+  std::optional<compaction::Policy> compaction{};
 
   // Ours.
-  std::int64_t tail_cache_bytes = 1 << 20;  // This many bytes of the newest batches stay in memory for consumers at the end of the log.
+  /// This many bytes of the newest batches stay in memory for consumers at the end of the log.
+  std::int64_t tail_cache_bytes = 1 << 20;
   /// After this many new bytes, the log syncs everything and writes the recovery point again.
   std::int64_t checkpoint_bytes = 64 << 20;
   std::int64_t io_timeout_ms = 30000;  // A write or sync that takes longer fences the log.
-  std::int64_t retention_grace_ms = 300000;  // A segment is kept at least this long after its last append, or after the log was opened. The monotonic clock measures this time, regardless of the wall clock.
+  /// A segment is kept at least this long after its last append, or after the log was opened. The
+  /// monotonic clock measures this time, regardless of the wall clock.
+  std::int64_t retention_grace_ms = 300000;
 
   /// Fails with invalid_argument and a message that names the invalid setting.
   Result<> validate() const;

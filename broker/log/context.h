@@ -19,7 +19,8 @@ struct LogContext {
 
   DiskBudget disk_budget() const { return budget == nullptr ? DiskBudget() : *budget; }
   bool has_space_for(DiskUse use) const {
-    return budget == nullptr || budget->suffices_for(use, commons == nullptr ? 0 : commons->unwritten_bytes.count);
+    return budget == nullptr ||
+           budget->suffices_for(use, commons == nullptr ? 0 : commons->unwritten_bytes.count);
   }
 
   /// Returns the parts of a node's Env that its logs may use.

@@ -15,7 +15,9 @@
 
 namespace faultline {
 
-bool PartitionLog::must_flush() const { return written_end_ - durable_end_ >= config_.flush_messages; }
+bool PartitionLog::must_flush() const {
+  return written_end_ - durable_end_ >= config_.flush_messages;
+}
 
 bool PartitionLog::must_checkpoint() const {
   return bytes_since_checkpoint_ >= static_cast<std::uint64_t>(config_.checkpoint_bytes);
@@ -57,7 +59,8 @@ Result<> PartitionLog::flush_here() {
     }
   }
 
-  if (const auto listener = synced_listener_) {  // Copy the listener, because it may be removed while it is suspended.
+  // Copy the listener, because it may be removed while it is suspended.
+  if (const auto listener = synced_listener_) {
     if (const Result<> noted = listener(target); !noted) {
       if (noted.error() != Errc::cancelled) fence(noted.error());
       return noted;
@@ -80,10 +83,12 @@ Result<> PartitionLog::flush_here() {
 void PartitionLog::sync_failed(const Error& cause) {
   if (cause == Errc::cancelled) return;
   reachable(probes::sync_failed);
-  if (cause == Errc::no_space && config_.group_commit() && std::max(shared_end_, acknowledged_end_) <= durable_end_) {
+  if (cause == Errc::no_space && config_.group_commit() &&
+      std::max(shared_end_, acknowledged_end_) <= durable_end_) {
     return take_back(durable_end_, cause);
   }
-  if (bug(bugs::kafka_10778)) return tell_progress();  // Known bug: the log continues, and trusts the next sync.
+  // Known bug: the log continues, and trusts the next sync.
+  if (bug(bugs::kafka_10778)) return tell_progress();
   fence(cause);
 }
 

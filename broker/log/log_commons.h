@@ -21,9 +21,9 @@ struct Tally {
 };
 
 struct LogCommons {
-  Tally cached_bytes;                            // Above the limit, the tail caches with the oldest last append drop batches.
+  Tally cached_bytes;  // Above the limit, the tail caches with the oldest last append drop batches.
   Tally unwritten_bytes;  // At the limit, the logs refuse appends from clients.
-  Tally producers;  // At the limit, the logs refuse new producers.
+  Tally producers;        // At the limit, the logs refuse new producers.
   Tally aborted_transactions{.max = 1'000'000};  // At the limit, the logs refuse new transactions.
   Tally segments;  // At the limit, the logs do not close small segments.
   /// Closed segments whose files stay open until they are synced. At the limit, small segments are
@@ -31,7 +31,7 @@ struct LogCommons {
   Tally closing_segments;
   std::size_t read_files_max = SIZE_MAX;
 
-  std::list<TailCache*> caches;  // The caches that hold batches, ordered by their last append.
+  std::list<TailCache*> caches;     // The caches that hold batches, ordered by their last append.
   std::deque<Segment*> read_files;  // The segments that were most recently opened for a read.
 };
 
@@ -44,7 +44,8 @@ class Counted {
       : tally_(commons == nullptr ? nullptr : &(commons->*tally)) {
     set(count);
   }
-  Counted(Counted&& other) noexcept : tally_(std::exchange(other.tally_, nullptr)), count_(other.count_) {}
+  Counted(Counted&& other) noexcept
+      : tally_(std::exchange(other.tally_, nullptr)), count_(other.count_) {}
   Counted& operator=(Counted&& other) noexcept {
     std::swap(tally_, other.tally_);
     std::swap(count_, other.count_);

@@ -13,7 +13,8 @@ namespace {
 /// being truncated or removed at the same time. So after a failure, this function waits for that
 /// operation to end and searches once more.
 template <class Search>
-auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& search) -> decltype(search()) {
+auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& search)
+    -> decltype(search()) {
   for (bool waited = false;;) {
     const std::uint64_t times_replaced = segments.times_replaced();
     auto found = search();
@@ -29,13 +30,15 @@ auto undisturbed(Mutex& cutting, const LogSegments& segments, const Search& sear
 Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& asked) {
   for (;;) {
     if (offset < log_start_ || offset > log_end_) {
-      return Error(Errc::invalid_argument, "offset " + std::to_string(offset) + " is not in [" + std::to_string(log_start_) +
-                                               ", " + std::to_string(log_end_) + "]");
+      return Error(Errc::invalid_argument, "offset " + std::to_string(offset) + " is not in [" +
+                                               std::to_string(log_start_) + ", " +
+                                               std::to_string(log_end_) + "]");
     }
     ReadLimits limits = asked;
     limits.upper_bound = std::min(asked.upper_bound, written_end_);
     if (context_.buggify.fires("log.short_read")) limits.max_bytes = 1;
-    if (offset >= limits.upper_bound || (asked.max_bytes == 0 && !asked.min_one_batch)) return ReadResult{{}, 0, offset};
+    if (offset >= limits.upper_bound || (asked.max_bytes == 0 && !asked.min_one_batch))
+      return ReadResult{{}, 0, offset};
     const bool from_disk = limits.from_disk || context_.buggify.fires("log.skip_tail");
     if (tail_.holds(offset) && !from_disk) return tail_.read(offset, limits);
 
@@ -47,7 +50,8 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
     // During the read, the log may have been truncated and the offsets reused for other batches, or
     // the segment may have been removed.
     if (generation != taken_back_.generation() || offset < log_start_) continue;
-    if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment) continue;
+    if (times_replaced != segments_.times_replaced() && segments_.holding(offset) != segment)
+      continue;
     // The file may also be in the middle of a truncation, after an earlier rollback of appends. The
     // file is then shorter than the segment's recorded size.
     const bool was_cut = cuts != segment->cuts() || cuts % 2 != 0;
@@ -56,12 +60,15 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
       continue;
     }
     if (!result && result.error() == Errc::corrupt) segment->suspects.insert(offset);
-    if (!result && (result.error() == Errc::io_error || result.error() == Errc::not_found)) segment->read_failed_at = offset;
+    if (!result && (result.error() == Errc::io_error || result.error() == Errc::not_found))
+      segment->read_failed_at = offset;
     if (result.has_value()) {
       if (const Result<> sound = check_epochs(*segment, *result); !sound) result = sound.error();
     }
     if (!result && result.error() == Errc::corrupt) {
-      context_.trace.emit(trace_log_corrupt_read, {{"log", directory_}, {"offset", offset}, {"detail", result.error().detail}});
+      context_.trace.emit(
+          trace_log_corrupt_read,
+          {{"log", directory_}, {"offset", offset}, {"detail", result.error().detail}});
     }
     return result;
   }
@@ -72,13 +79,16 @@ Result<ReadResult> PartitionLog::read(std::int64_t offset, const ReadLimits& ask
 // kafkajs 2.2 skips all records up to the high watermark.
 Result<ReadResult> PartitionLog::read_records(std::int64_t offset, const ReadLimits& limits) {
   const auto is_empty = [](const Slice& batch) { return batch.size() == batch_header_bytes; };
-  const ReadLimits ahead{.upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
+  const ReadLimits ahead{
+      .upper_bound = limits.upper_bound, .max_bytes = 64 << 10, .min_one_batch = true};
   ReadResult found = TRY(read(offset, limits));
   while (!found.batches.empty() && std::ranges::all_of(found.batches, is_empty)) {
     maybe_yield();
     ReadResult next = TRY(read(found.next_offset, ahead));
-    if (next.batches.empty()) return ReadResult{{found.batches.back()}, batch_header_bytes, found.next_offset};
-    if (const auto first = std::ranges::find_if_not(next.batches, is_empty); first != next.batches.end()) {
+    if (next.batches.empty())
+      return ReadResult{{found.batches.back()}, batch_header_bytes, found.next_offset};
+    if (const auto first = std::ranges::find_if_not(next.batches, is_empty);
+        first != next.batches.end()) {
       const BatchHeader header = TRY(read_batch_header(*first));
       next = TRY(read(header.base_offset, limits));
     }
@@ -96,8 +106,10 @@ Result<> PartitionLog::check_epochs(Segment& segment, const ReadResult& result) 
     const std::optional<std::int32_t> expected = epochs_.epoch_at(header.base_offset);
     if (expected.has_value() && *expected != header.leader_epoch) {
       segment.suspects.insert(header.base_offset);
-      return Error(Errc::corrupt, directory_ + ": leader epoch " + std::to_string(header.leader_epoch) + " at offset " +
-                                      std::to_string(header.base_offset) + ", where it was " + std::to_string(*expected));
+      return Error(Errc::corrupt, directory_ + ": leader epoch " +
+                                      std::to_string(header.leader_epoch) + " at offset " +
+                                      std::to_string(header.base_offset) + ", where it was " +
+                                      std::to_string(*expected));
     }
   }
   return {};
@@ -109,38 +121,47 @@ std::uint64_t PartitionLog::bytes_between(std::int64_t offset, std::int64_t end)
   return segments_.bytes_between(offset, end);
 }
 
-Result<std::optional<TimestampPosition>> PartitionLog::batch_below(std::int64_t batch_offset, std::int64_t upper_bound) {
+Result<std::optional<TimestampPosition>> PartitionLog::batch_below(std::int64_t batch_offset,
+                                                                   std::int64_t upper_bound) {
   ReadResult found = TRY(read(std::max(batch_offset, log_start_), {upper_bound, 1, true}));
   if (found.batches.empty()) return std::optional<TimestampPosition>();
-  return std::optional<TimestampPosition>(TimestampPosition{batch_offset, std::move(found.batches.front())});
+  return std::optional<TimestampPosition>(
+      TimestampPosition{batch_offset, std::move(found.batches.front())});
 }
 
-Result<std::optional<TimestampPosition>> PartitionLog::find_timestamp(std::int64_t timestamp, std::int64_t upper_bound,
-                                                                   std::int64_t from) {
+Result<std::optional<TimestampPosition>> PartitionLog::find_timestamp(std::int64_t timestamp,
+                                                                      std::int64_t upper_bound,
+                                                                      std::int64_t from) {
   const auto search = [&]() -> Result<std::int64_t> {
-    const std::vector<SegmentPtr> segments = segments_.all();  // Copy the list, because it may change while the search is suspended.
+    // Copy the list, because it may change while the search is suspended.
+    const std::vector<SegmentPtr> segments = segments_.all();
     for (const SegmentPtr& segment : segments) {
       const std::int64_t begin = std::max(from, log_start_);
       if (segment->next_offset <= begin || segment->index.max_timestamp() < timestamp) continue;
       if (segment->base_offset >= upper_bound) break;
-      const std::int64_t offset = TRY(segment->batch_at_timestamp(context_.disk, timeout(), timestamp, begin));
+      const std::int64_t offset =
+          TRY(segment->batch_at_timestamp(context_.disk, timeout(), timestamp, begin));
       if (offset < segment->next_offset) return offset;
     }
     return upper_bound;
   };
   const std::int64_t offset = TRY(undisturbed(write_lock_, segments_, search));
-  return offset < upper_bound ? batch_below(offset, upper_bound) : std::optional<TimestampPosition>();
+  return offset < upper_bound ? batch_below(offset, upper_bound)
+                              : std::optional<TimestampPosition>();
 }
 
-Result<std::optional<TimestampPosition>> PartitionLog::find_max_timestamp(std::int64_t upper_bound, std::int64_t from) {
+Result<std::optional<TimestampPosition>> PartitionLog::find_max_timestamp(std::int64_t upper_bound,
+                                                                          std::int64_t from) {
   const auto search = [&]() -> Result<Segment::Newest> {
     const std::vector<SegmentPtr> segments = segments_.all();
     Segment::Newest newest;
     for (const SegmentPtr& segment : segments) {
       const std::int64_t begin = std::max(from, log_start_);
-      if (segment->next_offset <= begin || segment->index.max_timestamp() <= newest.timestamp) continue;
+      if (segment->next_offset <= begin || segment->index.max_timestamp() <= newest.timestamp)
+        continue;
       if (segment->base_offset >= upper_bound) break;
-      const Segment::Newest here = TRY(segment->newest_batch(context_.disk, timeout(), begin, upper_bound));
+      const Segment::Newest here =
+          TRY(segment->newest_batch(context_.disk, timeout(), begin, upper_bound));
       if (here.timestamp > newest.timestamp) newest = here;
     }
     return newest;

@@ -1,5 +1,6 @@
-// on_own_fiber(): runs work that must not stop half-way when its caller is cancelled. A cancelled disk operation may still happen
-// later, and would then change files that other work is using by then.
+// on_own_fiber(): runs work that must not stop half-way when its caller is cancelled. A cancelled
+// disk operation may still happen later, and would then change files that other work is using by
+// then.
 #pragma once
 
 #include <memory>

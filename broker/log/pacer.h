@@ -24,7 +24,8 @@ class Pacer {
   /// suspend. Errors: cancelled.
   Result<> step(std::size_t bytes) {
     const Time now = clock_.now();
-    paid_until_ = std::max(paid_until_, now - burst) + Duration(1s) * static_cast<std::int64_t>(bytes) / bytes_per_second_;
+    paid_until_ = std::max(paid_until_, now - burst) +
+                  Duration(1s) * static_cast<std::int64_t>(bytes) / bytes_per_second_;
     if (paid_until_ > now + burst) return sleep_until(paid_until_);
     if (now < turn_ends_) return {};
     for (int turn = 0; turn < turns_of_a_request; ++turn) TRY(yield());

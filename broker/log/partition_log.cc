@@ -19,7 +19,8 @@ CheckpointFiles::Contents take_contents(RecoveredLog& recovered) {
 
 }  // namespace
 
-PartitionLog::PartitionLog(const LogContext& context, std::string directory, const LogConfig& config, RecoveredLog&& recovered)
+PartitionLog::PartitionLog(const LogContext& context, std::string directory,
+                           const LogConfig& config, RecoveredLog&& recovered)
     : context_(context),
       directory_(std::move(directory)),
       config_(config),
@@ -39,7 +40,8 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
       retention_(context, config_),
       deleted_(context, config_, closing_, tasks_),
       tasks_(context.tasks) {
-  producers_.restore(std::move(recovered.producers), context.clock.now(), recovered.ended_transactions);
+  producers_.restore(std::move(recovered.producers), context.clock.now(),
+                     recovered.ended_transactions);
   producers_.transactions().watermark_reached(noted_high_watermark());
   producers_.transactions().drop_before(log_start_);
   count_producers();
@@ -47,26 +49,28 @@ PartitionLog::PartitionLog(const LogContext& context, std::string directory, con
 
 PartitionLog::~PartitionLog() = default;
 
-Result<std::unique_ptr<PartitionLog>> PartitionLog::open(const LogContext& context, std::string directory, LogOpen mode,
-                                                         const LogConfig& config, RecoveryReport& report,
-                                                         const std::optional<DurableExtent>& known) {
+Result<std::unique_ptr<PartitionLog>> PartitionLog::open(
+    const LogContext& context, std::string directory, LogOpen mode, const LogConfig& config,
+    RecoveryReport& report, const std::optional<DurableExtent>& known) {
   TRY(config.validate());
   const DiskTimeout timeout{context.clock, config.io_timeout()};
   if (mode == LogOpen::create) TRY(create_directories(context.disk, directory, timeout.deadline()));
 
   Result<RecoveredLog> recovered = recover_log(context, directory, mode, config, report, known);
-  context.trace.emit(report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
-                     {{"log", directory},
-                      {"verdict", to_string(report.verdict)},
-                      {"start", report.log_start},
-                      {"end", report.log_end},
-                      {"checked_bytes", report.checked_bytes},
-                      {"cut_bytes", report.cut_bytes},
-                      {"detail", report.detail}});
+  context.trace.emit(
+      report.verdict == RecoveryReport::Verdict::corrupt ? trace_log_refused : trace_log_opened,
+      {{"log", directory},
+       {"verdict", to_string(report.verdict)},
+       {"start", report.log_start},
+       {"end", report.log_end},
+       {"checked_bytes", report.checked_bytes},
+       {"cut_bytes", report.cut_bytes},
+       {"detail", report.detail}});
   if (!recovered) return recovered.error();
 
   const bool has_checkpoint = recovered->has_checkpoint;
-  std::unique_ptr<PartitionLog> log(new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
+  std::unique_ptr<PartitionLog> log(
+      new PartitionLog(context, std::move(directory), config, std::move(*recovered)));
   // A new log must save its checkpoint, because recovery assumes that a log without a checkpoint
   // has lost its files. After a repair, the checkpoint only speeds up the next recovery. So the
   // error is ignored, and an intact log can be served even from a full disk.
@@ -89,15 +93,19 @@ void PartitionLog::count_producers() {
 
 std::int64_t PartitionLog::last_stable_offset(std::int64_t high_watermark) const {
   // While the producer state is being rebuilt, the open transactions are unknown.
-  const std::int64_t stable = reading_back_producers_ ? 0 : producers_.transactions().last_stable_offset(high_watermark);
+  const std::int64_t stable =
+      reading_back_producers_ ? 0 : producers_.transactions().last_stable_offset(high_watermark);
   return std::min(std::max(stable, log_start_), high_watermark);
 }
 
 bool PartitionLog::has_capacity_for_transaction() const {
-  constexpr std::size_t aborted_in_any_case = 100;  // Every log may keep this many aborted transactions, so that partitions with many aborts do not block other partitions.
+  // Every log may keep this many aborted transactions, so that partitions with many aborts do not
+  // block other partitions.
+  constexpr std::size_t aborted_in_any_case = 100;
   constexpr std::size_t aborted_max = 250'000;  // Each checkpoint writes all aborted transactions.
   const std::size_t count = producers_.transactions().aborted_count();
-  const bool broker_full = context_.commons != nullptr && context_.commons->aborted_transactions.full();
+  const bool broker_full =
+      context_.commons != nullptr && context_.commons->aborted_transactions.full();
   return count < (broker_full ? aborted_in_any_case : aborted_max);
 }
 
@@ -134,7 +142,8 @@ Result<> PartitionLog::wait_durable(const AppendTicket& ticket, Time deadline) {
 
 Result<> PartitionLog::wait_acknowledgeable(const AppendTicket& ticket, Time deadline) {
   if (!config_.group_commit()) TRY(wait_written(ticket, deadline));
-  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();  // The setting may have changed during the wait.
+  // The setting may have changed during the wait.
+  return config_.group_commit() ? wait_durable(ticket, deadline) : Result<>();
 }
 
 void PartitionLog::fence(const Error& cause) {
@@ -143,7 +152,9 @@ void PartitionLog::fence(const Error& cause) {
   // out which data is still intact.
   const Errc code = cause == Errc::corrupt ? Errc::corrupt : Errc::io_error;
   fence_ = Error(code, directory_ + " is fenced: " + to_string(cause), cause.injected);
-  context_.trace.emit(trace_log_fenced, {{"log", directory_}, {"cause", to_string(cause.code)}, {"durable_end", durable_end_}});
+  context_.trace.emit(
+      trace_log_fenced,
+      {{"log", directory_}, {"cause", to_string(cause.code)}, {"durable_end", durable_end_}});
   forget_from(written_end_, Errc::io_error);
   tell_progress();
 }
@@ -155,15 +166,18 @@ void PartitionLog::tell_progress() {
 }
 
 Result<> PartitionLog::begin_epoch(std::int32_t epoch) {
-  if (bug(bugs::kafka_7415)) return {};  // Known bug: an epoch is recorded only when its first batch is appended.
+  // Known bug: an epoch is recorded only when its first batch is appended.
+  if (bug(bugs::kafka_7415)) return {};
   TRY(check_open());
   if (epochs_.latest().value_or(0) > epoch) {
-    return Error(Errc::corrupt, directory_ + ": holds leader epoch " + std::to_string(*epochs_.latest()) +
+    return Error(Errc::corrupt, directory_ + ": holds leader epoch " +
+                                    std::to_string(*epochs_.latest()) +
                                     ", and is now to be led in " + std::to_string(epoch));
   }
   epochs_.assign(epoch, log_end_);
   // The cache may have the epoch already, from an attempt whose save failed.
-  return epochs_.entries() == checkpoints_.contents().epochs ? Result<>() : save_checkpoint(Closing::no);
+  return epochs_.entries() == checkpoints_.contents().epochs ? Result<>()
+                                                             : save_checkpoint(Closing::no);
 }
 
 // start_over_at() creates and removes its own damage marker, so it must not run at the same time.
@@ -175,15 +189,18 @@ Result<> PartitionLog::note_damage() {
 
 Result<> PartitionLog::forget_damage() {
   const Mutex::Guard segments_stay = TRY(segments_.lock());
-  TRY(write_checkpoint());  // The old checkpoint may have a high watermark above the log end, which counts as damage.
-  for (const std::string_view note : {salvage_file, torn_file, damage_file}) TRY(checkpoints_.remove_note(note));
+  // The old checkpoint may have a high watermark above the log end, which counts as damage.
+  TRY(write_checkpoint());
+  for (const std::string_view note : {salvage_file, torn_file, damage_file})
+    TRY(checkpoints_.remove_note(note));
   return {};
 }
 
 Result<> PartitionLog::close() {
   closed_ = true;
   closing_.set();
-  TRY(written_progress_.wait_until([&] { return fence_.has_value() || (written_end_ == log_end_ && !cut_to_.has_value()); }));
+  TRY(written_progress_.wait_until(
+      [&] { return fence_.has_value() || (written_end_ == log_end_ && !cut_to_.has_value()); }));
   if (fence_.has_value()) return *fence_;
   TRY(flush());
   return save_checkpoint(Closing::yes);

@@ -1,13 +1,18 @@
 // PartitionLog: one partition's log on a disk that may fail at any moment.
 //
-// An append does not wait. It stamps offset and leader epoch into the received bytes and puts them into the tail cache and a
-// queue. One fiber writes everything that is queued in one gathered write; another syncs what is written (group commit). So a
-// batch is received once and never copied, and all batches that arrive during one sync share the next.
+// An append does not wait. It stamps offset and leader epoch into the received bytes and puts them
+// into the tail cache and a queue. One fiber writes everything that is queued in one gathered
+// write; another syncs what is written (group commit). So a batch is received once and never
+// copied, and all batches that arrive during one sync share the next.
 //
-//   log_end              what has been appended; the disk may be too full for it, and then it is taken back
-//   written_end          what has been written                                                   written_end <= log_end
-//   durable_end          what is covered by a sync that was issued after its write completed     durable_end <= written_end
-//   acknowledgeable_end  what may be acknowledged and shown to consumers: durable_end, or written_end if flush.messages > 1
+//   log_end              what has been appended; the disk may be too full for it, and then it is
+//                        taken back
+//   written_end          what has been written
+//                                                             written_end <= log_end
+//   durable_end          what is covered by a sync that was issued after its write completed
+//                        durable_end <= written_end
+//   acknowledgeable_end  what may be acknowledged and shown to consumers: durable_end, or
+//                        written_end if flush.messages > 1
 //
 // Failures. If the disk is full, the log takes appends back. After a failed write it takes back the
 // unwritten appends. After a failed sync it takes back the appends that are not durable (but not
@@ -20,18 +25,23 @@
 //
 // The log consists of
 //
-//   LogSegments      the segment files: growing, syncing, cutting, removing them          (log_segments.h)
-//   CheckpointFiles  the small files that recovery starts from                            (checkpoint_files.h)
-//   TailCache        the newest batches in memory                                         (tail_cache.h)
-//   Retention        which segments are too old or too many                               (retention.h)
-//   DeletedFiles     removes the files of segments that are gone                          (deleted_files.h)
+//   LogSegments      the segment files: growing, syncing, cutting, removing them
+//                    (log_segments.h)
+//   CheckpointFiles  the small files that recovery starts from
+//                    (checkpoint_files.h)
+//   TailCache        the newest batches in memory
+//                                                             (tail_cache.h)
+//   Retention        which segments are too old or too many
+//                                                             (retention.h)
+//   DeletedFiles     removes the files of segments that are gone
+//                    (deleted_files.h)
 //
 // This class decides where the log ends and when that changes, and uses these parts to carry it
 // out. Compaction is a separate class (compactor.h), which replaces closed segments through a
 // LogRewrite.
 //
-// Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision: docs/internals/decisions/ on the
-// durable end.
+// Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision:
+// docs/internals/decisions/ on the durable end.
 #pragma once
 
 #include <algorithm>
@@ -72,17 +82,18 @@ struct AppendInfo {
 /// The result of a search by time.
 struct TimestampPosition {
   std::int64_t batch_offset = 0;  // The base offset of the batch that may contain the record.
-  Slice batch;  // The bytes of the batch, which have been verified.
+  Slice batch;                    // The bytes of the batch, which have been verified.
 };
 
 class PartitionLog {
  public:
-  /// Opens and recovers the log in `directory`; see recovery.h. `report` tells what was found, also on an error.
+  /// Opens and recovers the log in `directory`; see recovery.h. `report` tells what was found, also
+  /// on an error.
   /// Suspends: as long as recovery takes.
   /// Errors: corrupt (the log is refused: see damaged_log.h); else as the disk.
-  static Result<std::unique_ptr<PartitionLog>> open(const LogContext& context, std::string directory, LogOpen mode,
-                                                    const LogConfig& config, RecoveryReport& report,
-                                                    const std::optional<DurableExtent>& known = std::nullopt);
+  static Result<std::unique_ptr<PartitionLog>> open(
+      const LogContext& context, std::string directory, LogOpen mode, const LogConfig& config,
+      RecoveryReport& report, const std::optional<DurableExtent>& known = std::nullopt);
   /// Cancels all work without a sync: call close() first. May suspend.
   ~PartitionLog();
   PartitionLog(const PartitionLog&) = delete;
@@ -92,40 +103,46 @@ class PartitionLog {
 
   /// Appends a batch at log_end() as the leader of `leader_epoch`, and writes the offset and the
   /// epoch into the batch. Does not suspend.
-  /// Requires: the caller has checked records, checksum and timestamps; no one else reads the batch's bytes yet; leader_epoch >=
-  /// 0 and not below an epoch in the log.
-  /// Errors: io_error (fenced), closed, no_space (an earlier append is still being taken back), too_large (above
-  /// max.message.bytes), malformed.
+  /// Requires: the caller has checked records, checksum and timestamps; no one else reads the
+  /// batch's bytes yet; leader_epoch >= 0 and not below an epoch in the log.
+  /// Errors: io_error (fenced), closed, no_space (an earlier append is still being taken back),
+  /// too_large (above max.message.bytes), malformed.
   Result<AppendInfo> append(const protocol::BatchView& batch, std::int32_t leader_epoch);
   /// Like append(), for a batch that the broker has made. The limits on size and on unwritten bytes
   /// apply only to clients.
   Result<AppendInfo> append_own(const protocol::BatchView& batch, std::int32_t leader_epoch);
 
-  /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their epochs must not fall. The first
-  /// batch of an empty log may begin before the log start, and a filler before the log end. All or nothing.
+  /// Appends batches as a leader wrote them. Their offsets must continue at log_end(), and their
+  /// epochs must not fall. The first batch of an empty log may begin before the log start, and a
+  /// filler before the log end. All or nothing.
   /// Errors: io_error (fenced), closed, no_space, malformed, corrupt (a checksum).
   Result<AppendInfo> append_as_follower(const Slice& fetched);
 
   /// Returns a ticket for the records that are now in the log below `end_offset`. Requires:
   /// end_offset <= log_end().
-  AppendTicket ticket_up_to(std::int64_t end_offset) const { return {end_offset, taken_back_.generation()}; }
+  AppendTicket ticket_up_to(std::int64_t end_offset) const {
+    return {end_offset, taken_back_.generation()};
+  }
 
   /// Why the append has failed, or will not become durable any more, if that is known.
   std::optional<Error> failure_of(const AppendTicket& ticket) const;
 
   /// Waits until acknowledgeable_end() has passed the append. Suspends.
-  /// Errors: no_space (it was taken back); closed (it was cut off by truncate_to, or the log was closed); io_error (fenced:
-  /// outcome unknown); timed_out (still under way), cancelled.
+  /// Errors: no_space (it was taken back); closed (it was cut off by truncate_to, or the log was
+  /// closed); io_error (fenced: outcome unknown); timed_out (still under way), cancelled.
   Result<> wait_acknowledgeable(const AppendTicket& ticket, Time deadline);
   /// Like wait_acknowledgeable(), but these wait for written_end() and durable_end().
   Result<> wait_written(const AppendTicket& ticket, Time deadline);
   Result<> wait_durable(const AppendTicket& ticket, Time deadline);
 
-  /// Called whenever acknowledgeable_end(), durable_end() or log_start() has moved, and when the log is fenced. Must not suspend.
-  /// One listener.
+  /// Called whenever acknowledgeable_end(), durable_end() or log_start() has moved, and when the
+  /// log is fenced. Must not suspend. One listener.
   void on_progress(std::function<void()> listener) { listener_ = std::move(listener); }
-  /// Called when the batches below `end` are synced, before durable_end() moves there. May suspend. An error fences the log.
-  void on_synced(std::function<Result<>(std::int64_t end)> listener) { synced_listener_ = std::move(listener); }
+  /// Called when the batches below `end` are synced, before durable_end() moves there. May suspend.
+  /// An error fences the log.
+  void on_synced(std::function<Result<>(std::int64_t end)> listener) {
+    synced_listener_ = std::move(listener);
+  }
   /// Called whenever written_end() has risen. Must not suspend. One listener.
   void on_written(std::function<void()> listener) { written_listener_ = std::move(listener); }
 
@@ -134,16 +151,18 @@ class PartitionLog {
   /// Reads whole batches, starting with the batch that holds `offset` and staying below
   /// min(limits.upper_bound, written_end()).
   /// Suspends: only if the batches are no longer in memory.
-  /// Returns: nothing when offset >= upper_bound. Errors: invalid_argument (offset outside [log_start, log_end]); corrupt (the
-  /// disk does not hold what was written: no bytes of it are returned); else as File::read_at.
+  /// Returns: nothing when offset >= upper_bound. Errors: invalid_argument (offset outside
+  /// [log_start, log_end]); corrupt (the disk does not hold what was written: no bytes of it are
+  /// returned); else as File::read_at.
   Result<ReadResult> read(std::int64_t offset, const ReadLimits& limits);
 
   /// Like read(), for consumers: skips any number of empty batches. If no record follows below the
   /// upper bound, returns the last empty batch, from which a client can learn its position.
   Result<ReadResult> read_records(std::int64_t offset, const ReadLimits& limits);
 
-  /// A follower has been sent the records below `end`, durable here or not. From then on they cannot be taken back: their offsets
-  /// must not be given to other batches of the same leader epoch. If the disk turns out to be full, the log is fenced instead.
+  /// A follower has been sent the records below `end`, durable here or not. From then on they
+  /// cannot be taken back: their offsets must not be given to other batches of the same leader
+  /// epoch. If the disk turns out to be full, the log is fenced instead.
   void shared_up_to(std::int64_t end) { shared_end_ = std::max(shared_end_, end); }
 
   /// Estimates how many bytes a read at `offset` finds below `end`. The result is exact while the
@@ -152,14 +171,19 @@ class PartitionLog {
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
   /// Returns an upper bound for the size of the written batch that holds `offset`. Requires: offset
   /// is not below the log start.
-  std::size_t batch_bytes_max(std::int64_t offset) const { return segments_.holding(offset)->largest_batch_bytes; }
+  std::size_t batch_bytes_max(std::int64_t offset) const {
+    return segments_.holding(offset)->largest_batch_bytes;
+  }
 
   /// Finds the first batch that may hold a record at or after `timestamp`. The batch must be below
   /// `upper_bound` and not entirely below `from`. If the log starts inside that batch, the record
   /// may already be deleted. Suspends, and returns the same errors as read().
-  Result<std::optional<TimestampPosition>> find_timestamp(std::int64_t timestamp, std::int64_t upper_bound, std::int64_t from = 0);
+  Result<std::optional<TimestampPosition>> find_timestamp(std::int64_t timestamp,
+                                                          std::int64_t upper_bound,
+                                                          std::int64_t from = 0);
   /// Like find_timestamp(), for the greatest timestamp of all. Suspends. Errors: as read.
-  Result<std::optional<TimestampPosition>> find_max_timestamp(std::int64_t upper_bound, std::int64_t from = 0);
+  Result<std::optional<TimestampPosition>> find_max_timestamp(std::int64_t upper_bound,
+                                                              std::int64_t from = 0);
 
   std::int64_t log_start() const { return log_start_; }
   std::int64_t log_end() const { return log_end_; }
@@ -173,10 +197,13 @@ class PartitionLog {
 
   /// Durably records that a new leader's epoch starts at log_end(). The leader calls this before it
   /// serves. Suspends.
-  /// Errors: corrupt (the log holds a later epoch, which this leader cannot have missed); as the disk; io_error.
+  /// Errors: corrupt (the log holds a later epoch, which this leader cannot have missed); as the
+  /// disk; io_error.
   Result<> begin_epoch(std::int32_t epoch);
   std::optional<std::int32_t> latest_epoch() const { return epochs_.latest(); }
-  EpochEnd end_offset_for_epoch(std::int32_t epoch) const { return epochs_.end_offset_for(epoch, log_end_); }
+  EpochEnd end_offset_for_epoch(std::int32_t epoch) const {
+    return epochs_.end_offset_for(epoch, log_end_);
+  }
   const std::vector<EpochStart>& epoch_starts() const { return epochs_.entries(); }
   const EpochCache& epochs() const { return epochs_; }
   /// Returns the newest batches, for an observer that must not suspend.
@@ -194,9 +221,13 @@ class PartitionLog {
   }
   /// Returns the numbered batches that the log has taken back because the disk is full. The list is
   /// filled only while the progress listener is being notified of this.
-  const std::vector<replication::ProducerBatch>& batches_taken_back() const { return batches_taken_back_; }
+  const std::vector<replication::ProducerBatch>& batches_taken_back() const {
+    return batches_taken_back_;
+  }
   /// Returns whether the broker's logs have together reached the limit on remembered producers.
-  bool producers_full() const { return context_.commons != nullptr && context_.commons->producers.full(); }
+  bool producers_full() const {
+    return context_.commons != nullptr && context_.commons->producers.full();
+  }
 
   // --- transactions ---
 
@@ -216,15 +247,21 @@ class PartitionLog {
   /// Durably cuts the log at the start of the batch that holds `offset`. Appends past the cut fail
   /// with `closed`, and epochs that began there are forgotten.
   /// Suspends. Requires: offset is below neither log_start() nor compaction().reach.
-  /// Errors: invalid_argument, no_space (the log is as it was); else fence_reason(): the log is fenced.
+  /// Errors: invalid_argument, no_space (the log is as it was); else fence_reason(): the log is
+  /// fenced.
   Result<> truncate_to(std::int64_t offset);
-  /// Drops everything; the log is empty and starts at `offset`, durably. Appends fail with `closed`.
-  /// Suspends. Errors: no_space (the log is as it was, or empty at its old start); else fence_reason(): the log is fenced.
+  /// Drops everything; the log is empty and starts at `offset`, durably. Appends fail with
+  /// `closed`.
+  /// Suspends. Errors: no_space (the log is as it was, or empty at its old start); else
+  /// fence_reason(): the log is fenced.
   Result<> start_over_at(std::int64_t offset);
-  /// Raises the log start to `offset`, durably, then removes segments below it. Not above `high_watermark`.
-  /// Suspends. Errors: invalid_argument (offset above the watermark); else as the disk: the start has not moved.
+  /// Raises the log start to `offset`, durably, then removes segments below it. Not above
+  /// `high_watermark`.
+  /// Suspends. Errors: invalid_argument (offset above the watermark); else as the disk: the start
+  /// has not moved.
   Result<> delete_records_before(std::int64_t offset, std::int64_t high_watermark);
-  /// Removes segments that are too old or too many, and none that reaches beyond `high_watermark`. Suspends.
+  /// Removes segments that are too old or too many, and none that reaches beyond `high_watermark`.
+  /// Suspends.
   /// Returns: how many were removed. Errors: as the disk.
   Result<std::uint32_t> apply_retention(std::int64_t high_watermark);
 
@@ -235,7 +272,8 @@ class PartitionLog {
   /// Grows whenever tombstones or markers have left the log.
   std::uint64_t times_purged() const { return times_purged_; }
   std::uint64_t times_started_over() const { return times_started_over_; }
-  /// Begins a new segment, if the active one has batches and the log takes appends. Requires: the log is not being cut.
+  /// Begins a new segment, if the active one has batches and the log takes appends. Requires: the
+  /// log is not being cut.
   void close_active_segment();
   /// Retention::wall_ms().
   std::int64_t wall_ms() { return retention_.wall_ms(); }
@@ -248,13 +286,14 @@ class PartitionLog {
   std::optional<LogDamage> take_damage() { return segments_.take_damage(log_start_); }
   /// Returns whether take_damage() may have something to report.
   bool has_damage() const { return segments_.has_damage(); }
-  /// Writes another replica's copy over damaged batches: from LogDamage::begin on, or up to LogDamage::end, or all. Suspends: a
-  /// write and a sync.
+  /// Writes another replica's copy over damaged batches: from LogDamage::begin on, or up to
+  /// LogDamage::end, or all. Suspends: a write and a sync.
   /// Returns: whether anything was different.
-  /// Errors: invalid_argument (other batches were written here; nothing has changed); closed; else as the disk. A failure that
-  /// may still change the file later fences the log, as with any write.
+  /// Errors: invalid_argument (other batches were written here; nothing has changed); closed; else
+  /// as the disk. A failure that may still change the file later fences the log, as with any write.
   Result<bool> repair(const Slice& batches);
-  /// Reads about `bytes` bytes from `offset` on from the disk, to find damage before a client does. Suspends.
+  /// Reads about `bytes` bytes from `offset` on from the disk, to find damage before a client does.
+  /// Suspends.
   /// Returns: the offset at which to continue. It moves past damage, which take_damage() then
   /// reports, and past unreadable data.
   /// Errors: as read, except for those two cases.
@@ -271,8 +310,8 @@ class PartitionLog {
     high_watermark_ = offset;
     producers_.transactions().watermark_reached(offset);
   }
-  /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged: the next opening reports it as
-  /// damaged. Suspends.
+  /// Notes on the disk, if that is possible, that this log may lack records that it acknowledged:
+  /// the next opening reports it as damaged. Suspends.
   Result<> note_damage();
   /// Removes all damage notes, once the cluster has taken them into account in choosing a leader.
   /// Suspends. Errors: as the disk.
@@ -280,14 +319,17 @@ class PartitionLog {
 
   // --- lifecycle ---
 
-  /// Makes everything durable and notes that the log was closed. It accepts no appends from now on. Suspends.
+  /// Makes everything durable and notes that the log was closed. It accepts no appends from now on.
+  /// Suspends.
   /// Errors: io_error; the log must then be recovered. Closing twice is fine.
   Result<> close();
-  /// Ends all work of a log that is about to be deleted, without making anything durable. When this returns, the log does not
-  /// touch its files any more, so that another log can take its directory. Waiting appends fail with `closed`. Suspends.
+  /// Ends all work of a log that is about to be deleted, without making anything durable. When this
+  /// returns, the log does not touch its files any more, so that another log can take its
+  /// directory. Waiting appends fail with `closed`. Suspends.
   /// Requires: no other call that changes the log is under way.
   void abandon();
-  /// Notes on the disk how far the log is durable, so that less must be checked after a crash. Suspends.
+  /// Notes on the disk how far the log is durable, so that less must be checked after a crash.
+  /// Suspends.
   Result<> write_checkpoint();
 
   /// Changes the settings of a live log. If flush.messages goes down to 1, the log first syncs what
@@ -300,7 +342,8 @@ class PartitionLog {
   Result<> configure(const LogConfig& config);
 
   bool fenced() const { return fence_.has_value(); }
-  /// Why the log is fenced: io_error; corrupt, if a cut met damage. Every later call fails with the same error.
+  /// Why the log is fenced: io_error; corrupt, if a cut met damage. Every later call fails with the
+  /// same error.
   /// Requires: fenced().
   const Error& fence_reason() const { return *fence_; }
   /// Returns the size of all segments, including bytes that are not written yet.
@@ -323,7 +366,8 @@ class PartitionLog {
     Counted unwritten;
   };
 
-  PartitionLog(const LogContext& context, std::string directory, const LogConfig& config, RecoveredLog&& recovered);
+  PartitionLog(const LogContext& context, std::string directory, const LogConfig& config,
+               RecoveredLog&& recovered);
 
   // partition_log.cc
   DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }
@@ -384,7 +428,8 @@ class PartitionLog {
 
   // log_read.cc
   Result<> check_epochs(Segment& segment, const ReadResult& result) const;
-  Result<std::optional<TimestampPosition>> batch_below(std::int64_t batch_offset, std::int64_t upper_bound);
+  Result<std::optional<TimestampPosition>> batch_below(std::int64_t batch_offset,
+                                                       std::int64_t upper_bound);
 
   // repair.cc
   Result<bool> repair_locked(const Slice& batches);
@@ -408,19 +453,21 @@ class PartitionLog {
   LogSegments segments_;
   CheckpointFiles checkpoints_;
   CompactionCheckpoint compaction_;
-  bool page_cache_;  // Whether unsynced records may have been acknowledged since the log was last fully synced.
+  /// Whether unsynced records may have been acknowledged since the log was last fully synced.
+  bool page_cache_;
 
   // Volatile. Invariant: log_start_ <= durable_end_ <= written_end_ <= log_end_.
   EpochCache epochs_;
-  ProducerStates producers_;  // The producer state at log_end_.
+  ProducerStates producers_;             // The producer state at log_end_.
   bool reading_back_producers_ = false;  // While this flag is set, producers_ is incomplete.
   std::int64_t log_start_ = 0;
   std::int64_t log_end_ = 0;
   std::int64_t written_end_ = 0;
   std::int64_t durable_end_ = 0;
   std::int64_t high_watermark_ = 0;  // This offset may be above log_end_ after a truncation.
-  std::int64_t shared_end_ = 0;  // See shared_up_to().
-  std::int64_t acknowledged_end_ = 0;  // The acknowledgeable end at the time when flush.messages was lowered to 1.
+  std::int64_t shared_end_ = 0;      // See shared_up_to().
+  /// The acknowledgeable end at the time when flush.messages was lowered to 1.
+  std::int64_t acknowledged_end_ = 0;
   std::uint64_t bytes_since_checkpoint_ = 0;
   std::uint64_t times_purged_ = 0;
   std::uint64_t times_started_over_ = 0;
@@ -432,8 +479,10 @@ class PartitionLog {
   std::vector<replication::ProducerBatch> batches_taken_back_;
   std::optional<Error> fence_;
   std::optional<Error> no_space_;  // The last error that a full disk caused.
-  std::optional<std::int64_t> cut_to_;  // The files must be truncated to this offset before anything else is written or synced.
-  std::int64_t promised_max_ = INT64_MAX;  // While a truncation is pending, no checkpoint may claim a higher offset than this.
+  /// The files must be truncated to this offset before anything else is written or synced.
+  std::optional<std::int64_t> cut_to_;
+  /// While a truncation is pending, no checkpoint may claim a higher offset than this.
+  std::int64_t promised_max_ = INT64_MAX;
   bool closed_ = false;
   bool writer_runs_ = false;
   bool flusher_runs_ = false;
@@ -441,7 +490,7 @@ class PartitionLog {
   std::function<void()> listener_;
   std::function<void()> written_listener_;
   std::function<Result<>(std::int64_t)> synced_listener_;
-  Event closing_;  // close() and abandon() set this event.
+  Event closing_;       // close() and abandon() set this event.
   Condition progress_;  // Signals that the acknowledgeable end or the durable end has moved.
   Condition written_progress_;  // Signals that the written end has moved.
 
@@ -451,8 +500,8 @@ class PartitionLog {
   // These locks are held across suspensions. They are always taken in this order: segments_.lock(),
   // write_lock_, sync_lock_, checkpoints_.lock().
   Mutex rewrite_lock_;  // A LogRewrite takes this lock before all others and holds it throughout.
-  Mutex write_lock_;  // This lock is needed to write to the last file or to truncate it.
-  Mutex sync_lock_;  // This lock is needed to sync or truncate segments.
+  Mutex write_lock_;    // This lock is needed to write to the last file or to truncate it.
+  Mutex sync_lock_;     // This lock is needed to sync or truncate segments.
 
   TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };

@@ -1,4 +1,5 @@
-// Retention: which segments are old enough, or too many, to be removed (retention.ms, retention.bytes).
+// Retention: which segments are old enough, or too many, to be removed (retention.ms,
+// retention.bytes).
 //
 // Two clocks must agree on the age of a segment. Timestamps come from producers, and the wall clock
 // can be set to a wrong time. So a segment also stays for some time on the monotonic clock after
@@ -21,11 +22,14 @@ class Retention {
       : context_(context), config_(config), wall_(context.clock.now(), context.clock.wall_now()) {}
 
   /// Returns the current time that retention uses, in milliseconds since 1970.
-  std::int64_t wall_ms() { return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now())); }
+  std::int64_t wall_ms() {
+    return to_unix_ms(wall_.at(context_.clock.now(), context_.clock.wall_now()));
+  }
   bool too_old(const Segment& segment);
   /// Returns where the log starts once all removable segments are gone. Segments that reach beyond
   /// `removable_end` stay.
-  std::int64_t new_log_start(const LogSegments& segments, std::int64_t log_start, std::int64_t removable_end);
+  std::int64_t new_log_start(const LogSegments& segments, std::int64_t log_start,
+                             std::int64_t removable_end);
 
  private:
   // Constant after construction.

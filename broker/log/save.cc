@@ -14,7 +14,8 @@ Result<> PartitionLog::write_checkpoint() {
 // The save runs on the log's own fiber, which is not cancelled with the caller. A cancelled rename
 // may still take effect later, and would then rename a file that is still being written.
 Result<> PartitionLog::save_checkpoint(Closing closing, std::int64_t log_start) {
-  return on_own_fiber(tasks_, "log.saver", [this, closing, log_start] { return save_files(closing, log_start); });
+  return on_own_fiber(tasks_, "log.saver",
+                      [this, closing, log_start] { return save_files(closing, log_start); });
 }
 
 // The recovery point is read under the lock, because truncate_to() lowers it, and an older, higher
@@ -32,8 +33,9 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
                                              producers_.transactions().ended_below(durable_end_)}));
   }
   const bool closed = closing == Closing::yes;  // A closing log has synced all of its data.
-  TRY(checkpoints_.save(LogCheckpoint{std::max(log_start, log_start_), std::min(durable_end_, promised_max_),
-                                      std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
+  TRY(checkpoints_.save(LogCheckpoint{
+      std::max(log_start, log_start_), std::min(durable_end_, promised_max_),
+      std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
   // Update the log start under the lock, so that the next save does not write the old value again.
   log_start_ = std::max(log_start_, log_start);
   return {};

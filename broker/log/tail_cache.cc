@@ -15,8 +15,9 @@ Slice TailCache::add(std::int64_t base_offset, std::int64_t next_offset, Slice b
   if (!entries_.empty()) ENSURE(entries_.back().next_offset == base_offset);
   const std::size_t size = batch.size();
   if (batch.held_bytes() / held_times_max > size) batch = Slice::copy_of(batch.bytes());
-  entries_.push_back({base_offset, next_offset, bytes_added_, batch,
-                      Counted(commons_, &LogCommons::cached_bytes, batch.held_bytes() + sizeof(Entry))});
+  entries_.push_back(
+      {base_offset, next_offset, bytes_added_, batch,
+       Counted(commons_, &LogCommons::cached_bytes, batch.held_bytes() + sizeof(Entry))});
   bytes_ += size;
   bytes_added_ += size;
   shrink();
@@ -68,13 +69,15 @@ void TailCache::clear() {
 }
 
 bool TailCache::holds(std::int64_t offset) const {
-  return !entries_.empty() && offset >= entries_.front().base_offset && offset < entries_.back().next_offset;
+  return !entries_.empty() && offset >= entries_.front().base_offset &&
+         offset < entries_.back().next_offset;
 }
 
 // Returns the first entry that ends after `offset`.
 std::deque<TailCache::Entry>::const_iterator TailCache::find(std::int64_t offset) const {
-  return std::upper_bound(entries_.begin(), entries_.end(), offset,
-                          [](std::int64_t wanted, const Entry& entry) { return wanted < entry.next_offset; });
+  return std::upper_bound(
+      entries_.begin(), entries_.end(), offset,
+      [](std::int64_t wanted, const Entry& entry) { return wanted < entry.next_offset; });
 }
 
 std::uint64_t TailCache::bytes_between(std::int64_t offset, std::int64_t end) const {
@@ -91,7 +94,9 @@ ReadResult TailCache::read(std::int64_t offset, const ReadLimits& limits) const 
   result.next_offset = offset;
   for (; entry != entries_.end() && entry->next_offset <= limits.upper_bound; ++entry) {
     const bool allowed_anyway = result.batches.empty() && limits.min_one_batch;
-    if (entry->batch.size() > limits.max_bytes - std::min(result.bytes, limits.max_bytes) && !allowed_anyway) break;
+    if (entry->batch.size() > limits.max_bytes - std::min(result.bytes, limits.max_bytes) &&
+        !allowed_anyway)
+      break;
     result.batches.push_back(entry->batch);
     result.bytes += entry->batch.size();
     result.next_offset = entry->next_offset;

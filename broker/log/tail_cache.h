@@ -22,8 +22,9 @@ namespace faultline {
 /// The result of a read: whole batches, one after the other.
 struct ReadResult {
   std::vector<Slice> batches;  // The first batch holds the requested offset.
-  std::size_t bytes = 0;  // The total size of the batches.
-  std::int64_t next_offset = 0;  // The offset for the next read. It equals the requested offset if there are no batches.
+  std::size_t bytes = 0;       // The total size of the batches.
+  /// The offset for the next read. It equals the requested offset if there are no batches.
+  std::int64_t next_offset = 0;
 };
 
 /// The limits of a read.
@@ -31,12 +32,13 @@ struct ReadLimits {
   std::int64_t upper_bound = 0;  // Only batches that end at or before this offset are returned.
   std::size_t max_bytes = 0;
   bool min_one_batch = true;  // Whether to return the first batch even if it exceeds max_bytes.
-  bool from_disk = false;  // Whether to read from disk even if the batches are in memory.
+  bool from_disk = false;     // Whether to read from disk even if the batches are in memory.
 };
 
 class TailCache {
  public:
-  explicit TailCache(std::size_t bytes_max, LogCommons* commons = nullptr) : commons_(commons), bytes_max_(bytes_max) {}
+  explicit TailCache(std::size_t bytes_max, LogCommons* commons = nullptr)
+      : commons_(commons), bytes_max_(bytes_max) {}
   ~TailCache() { clear(); }
   TailCache(const TailCache&) = delete;
   TailCache& operator=(const TailCache&) = delete;
@@ -53,10 +55,13 @@ class TailCache {
   /// Whether the batch that holds `offset` is here.
   bool holds(std::int64_t offset) const;
   /// Where the newest batch ends; nothing if there is none.
-  std::optional<std::int64_t> end() const { return entries_.empty() ? std::nullopt : std::optional(entries_.back().next_offset); }
+  std::optional<std::int64_t> end() const {
+    return entries_.empty() ? std::nullopt : std::optional(entries_.back().next_offset);
+  }
   /// Requires: holds(offset).
   ReadResult read(std::int64_t offset, const ReadLimits& limits) const;
-  /// Bytes of the batches from the one that holds `offset` up to the one that ends at or before `end`. Requires: holds(offset).
+  /// Bytes of the batches from the one that holds `offset` up to the one that ends at or before
+  /// `end`. Requires: holds(offset).
   std::uint64_t bytes_between(std::int64_t offset, std::int64_t end) const;
   std::size_t bytes() const { return bytes_; }
   void set_limit(std::size_t bytes_max);

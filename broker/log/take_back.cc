@@ -32,13 +32,15 @@ std::vector<replication::ProducerId> PartitionLog::forget_from(std::int64_t end,
   acknowledged_end_ = std::min(acknowledged_end_, end);
   tail_.truncate_from(end);
   epochs_.clamp_to(end);
-  for (const SegmentPtr& segment : segments_.all()) segment->assigned_bytes = segment->written_bytes;
+  for (const SegmentPtr& segment : segments_.all())
+    segment->assigned_bytes = segment->written_bytes;
   return producers_.take_back(end);
 }
 
 // Requires: `cause` is no_space.
 void PartitionLog::take_back(std::int64_t end, const Error& cause) {
-  context_.trace.emit(trace_log_no_space, {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
+  context_.trace.emit(trace_log_no_space,
+                      {{"log", directory_}, {"kept", end}, {"log_end", log_end_}});
   batches_taken_back_ = producers_.numbered_from(end);
   // Only appends that are not durable are taken back here, so the earlier producer state is still
   // known.
@@ -71,7 +73,8 @@ void PartitionLog::cut_until_done() {
 Result<> PartitionLog::cut_once() {
   const Mutex::Guard writing = TRY(write_lock_.lock());
   const Mutex::Guard syncing = TRY(sync_lock_.lock());
-  if (!cut_to_.has_value()) return {};  // truncate_to() or start_over_at() may have truncated the files in the meantime.
+  // truncate_to() or start_over_at() may have truncated the files in the meantime.
+  if (!cut_to_.has_value()) return {};
   // Known bug: the end offset moves back, but the bytes stay in the file.
   if (bug(bugs::kafka_7866)) {
     segments_.active()->next_offset = *std::exchange(cut_to_, std::nullopt);

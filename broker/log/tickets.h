@@ -1,7 +1,8 @@
-// AppendTicket: names an append that is not written yet. If the disk is full the log takes the append back, and gives its offsets
-// to other batches, so that an offset alone does not say which append is meant. Whenever the log takes appends back, a new
-// generation of its end begins; a ticket has the generation in which its append was made, and TakenBack knows what each
-// generation lost.
+// AppendTicket: names an append that is not written yet. If the disk is full the log takes the
+// append back, and gives its offsets to other batches, so that an offset alone does not say which
+// append is meant. Whenever the log takes appends back, a new generation of its end begins; a
+// ticket has the generation in which its append was made, and TakenBack knows what each generation
+// lost.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,8 @@ class TakenBack {
   /// Returns the reason why the append was taken back, or nullopt if it was not.
   std::optional<Errc> reason(const AppendTicket& ticket) const {
     for (const Entry& entry : entries_) {
-      if (entry.last_generation >= ticket.generation && ticket.end_offset > entry.offset) return entry.why;
+      if (entry.last_generation >= ticket.generation && ticket.end_offset > entry.offset)
+        return entry.why;
     }
     return std::nullopt;
   }

@@ -29,8 +29,9 @@ struct LogCheckpointed {
   std::int64_t recovery_point = 0;
 
   static constexpr TracePoint point{"log.checkpointed", TraceLevel::debug};
-  static constexpr std::tuple fields{EventField("log", &LogCheckpointed::directory),
-                                     EventField("recovery_point", &LogCheckpointed::recovery_point)};
+  static constexpr std::tuple fields{
+      EventField("log", &LogCheckpointed::directory),
+      EventField("recovery_point", &LogCheckpointed::recovery_point)};
 };
 
 /// The start offset of a log has increased.
@@ -64,9 +65,10 @@ struct RetentionDecided {
   std::int64_t bytes_left = 0;
 
   static constexpr TracePoint point{"log.retention", TraceLevel::info};
-  static constexpr std::tuple fields{
-      EventField("log", &RetentionDecided::directory), EventField("log_start", &RetentionDecided::log_start),
-      EventField("segment", &RetentionDecided::segment_start), EventField("bytes_left", &RetentionDecided::bytes_left)};
+  static constexpr std::tuple fields{EventField("log", &RetentionDecided::directory),
+                                     EventField("log_start", &RetentionDecided::log_start),
+                                     EventField("segment", &RetentionDecided::segment_start),
+                                     EventField("bytes_left", &RetentionDecided::bytes_left)};
 };
 
 }  // namespace faultline

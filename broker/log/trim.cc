@@ -13,11 +13,13 @@ namespace faultline {
 Result<> PartitionLog::delete_records_before(std::int64_t offset, std::int64_t high_watermark) {
   TRY(check_open());
   if (offset > std::min(high_watermark, written_end_)) {
-    return Error(Errc::invalid_argument, "offset " + std::to_string(offset) + " is above the high watermark");
+    return Error(Errc::invalid_argument,
+                 "offset " + std::to_string(offset) + " is above the high watermark");
   }
   if (offset <= log_start_) return {};
   if (offset > durable_end_) TRY(flush());
-  return on_own_fiber(tasks_, "log.deletion", [this, offset] { return delete_durable_before(offset); });
+  return on_own_fiber(tasks_, "log.deletion",
+                      [this, offset] { return delete_durable_before(offset); });
 }
 
 Result<> PartitionLog::delete_durable_before(std::int64_t offset) {
@@ -25,8 +27,10 @@ Result<> PartitionLog::delete_durable_before(std::int64_t offset) {
   if (offset > durable_end_) return Error(Errc::invalid_argument, "the log was cut meanwhile");
   TRY(raise_log_start(offset));
   // The records now count as deleted. If a file cannot be removed, retention removes it later.
-  if (const Result<std::uint32_t> removed = segments_.remove_below(log_start_, deleted_); !removed) {
-    context_.trace.emit(trace_log_remove_failed, {{"log", directory_}, {"cause", to_string(removed.error().code)}});
+  if (const Result<std::uint32_t> removed = segments_.remove_below(log_start_, deleted_);
+      !removed) {
+    context_.trace.emit(trace_log_remove_failed,
+                        {{"log", directory_}, {"cause", to_string(removed.error().code)}});
   }
   return {};
 }
@@ -45,32 +49,39 @@ Result<> PartitionLog::raise_log_start(std::int64_t offset) {
 
 Result<std::uint32_t> PartitionLog::apply_retention(std::int64_t high_watermark) {
   TRY(check_open());
-  // Only durable segments are removed. With flush.messages above 1 the next sync may be far away, so closed segments are synced
-  // now.
-  const bool closed_unsynced = !config_.group_commit() && segments_.active()->base_offset > durable_end_;
+  // Only durable segments are removed. With flush.messages above 1 the next sync may be far away,
+  // so closed segments are synced now.
+  const bool closed_unsynced =
+      !config_.group_commit() && segments_.active()->base_offset > durable_end_;
   if (closed_unsynced) TRY(flush());
-  return on_own_fiber(tasks_, "log.retention", [this, high_watermark] { return retire_segments(high_watermark); });
+  return on_own_fiber(tasks_, "log.retention",
+                      [this, high_watermark] { return retire_segments(high_watermark); });
 }
 
 Result<std::uint32_t> PartitionLog::retire_segments(std::int64_t high_watermark) {
   const Mutex::Guard guard = TRY(segments_.lock());
 
   const Segment& active = *segments_.active();
-  const bool at_rest = log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
+  const bool at_rest =
+      log_end_ == durable_end_ && log_end_ <= high_watermark && !cut_to_.has_value();
   // On a full disk, no new batch arrives to close a segment whose records may all be removed.
-  const bool keeps_nothing = log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
+  const bool keeps_nothing =
+      log_start_ == log_end_ || (config_.deletes && config_.retention_bytes == 0);
   const bool in_the_way = keeps_nothing && context_.disk_budget().full;
   const bool may_roll = active.written_bytes != 0 && at_rest;
   if (may_roll && (in_the_way || retention_.too_old(active))) segments_.roll(log_end_);
 
-  const std::int64_t start = retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));
+  const std::int64_t start =
+      retention_.new_log_start(segments_, log_start_, std::min(high_watermark, durable_end_));
   if (start > log_start_) {
     std::uint64_t bytes_left = 0;
-    for (const SegmentPtr& segment : segments_.all()) bytes_left += segment->base_offset >= start ? segment->assigned_bytes : 0;
-    emit_event(context_.trace, RetentionDecided{.directory = directory_,
-                                                .log_start = start,
-                                                .segment_start = segments_.holding(start)->base_offset,
-                                                .bytes_left = static_cast<std::int64_t>(bytes_left)});
+    for (const SegmentPtr& segment : segments_.all())
+      bytes_left += segment->base_offset >= start ? segment->assigned_bytes : 0;
+    emit_event(context_.trace,
+               RetentionDecided{.directory = directory_,
+                                .log_start = start,
+                                .segment_start = segments_.holding(start)->base_offset,
+                                .bytes_left = static_cast<std::int64_t>(bytes_left)});
     TRY(raise_log_start(start));
   }
 

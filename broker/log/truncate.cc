@@ -28,9 +28,11 @@ Result<> PartitionLog::truncate(std::int64_t offset) {
 
   // Check only now, because the log start may have risen during the wait for the locks.
   if (offset < log_start_) return Error(Errc::invalid_argument, "below the log start");
-  if (offset < compaction_.reach) return Error(Errc::invalid_argument, "the log is compacted beyond it");
+  if (offset < compaction_.reach)
+    return Error(Errc::invalid_argument, "the log is compacted beyond it");
   if (offset >= log_end_) {
-    epochs_.truncate_from(log_end_);  // Drop the epochs in which this replica led but wrote nothing.
+    // Drop the epochs in which this replica led but wrote nothing.
+    epochs_.truncate_from(log_end_);
     return {};
   }
 
@@ -53,7 +55,8 @@ Result<> PartitionLog::truncate_locked(std::int64_t offset) {
   const SegmentPtr last = segments_.holding(offset);
   if (offset < last->next_offset) {
     const Segment::Location position = TRY(last->find(context_.disk, timeout(), offset));
-    offset = std::max(position.header.base_offset, log_start_);  // The log may start inside this batch.
+    // The log may start inside this batch.
+    offset = std::max(position.header.base_offset, log_start_);
   }
 
   TRY(promise_up_to(offset));
@@ -80,7 +83,8 @@ Result<> PartitionLog::promise_up_to(std::int64_t end) {
   promised_max_ = end;  // Concurrent saves must not raise the checkpoint again.
   Result<> promised;
   // A save in progress may have read the old end offset, so wait for that save to finish.
-  if (const Result<Mutex::Guard> saves_are_over = checkpoints_.lock(); !saves_are_over) promised = saves_are_over.error();
+  if (const Result<Mutex::Guard> saves_are_over = checkpoints_.lock(); !saves_are_over)
+    promised = saves_are_over.error();
   const std::optional<LogCheckpoint>& saved = checkpoints_.contents().log;
   const bool claims_more = !saved || saved->recovery_point > end || saved->high_watermark > end;
   if (promised && claims_more) promised = save_checkpoint(Closing::no);
@@ -123,7 +127,8 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   const auto begin_anew = [&]() -> Result<> {
     ++times_started_over_;
     TRY(remove_stray_files());
-    if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());  // An empty log has nothing to lose, so it needs no damage mark.
+    // An empty log has nothing to lose, so it needs no damage mark.
+    if (log_end_ > log_start_) marked = TRY(checkpoints_.mark_damaged());
     TRY(promise_up_to(log_start_));
     files = Files::half_dropped;
     TRY(drop_everything());
@@ -135,9 +140,11 @@ Result<> PartitionLog::start_over(std::int64_t offset) {
   Result<> started = begin_anew();
   // If the mark cannot be removed, the log is wrongly reported as damaged when it is next opened.
   // At worst, the log is then copied again.
-  if (marked && (started || files == Files::whole)) static_cast<void>(checkpoints_.remove_note(damage_file));
+  if (marked && (started || files == Files::whole))
+    static_cast<void>(checkpoints_.remove_note(damage_file));
 
-  const bool try_again = !started && started.error() == Errc::no_space && files != Files::half_dropped;
+  const bool try_again =
+      !started && started.error() == Errc::no_space && files != Files::half_dropped;
   if (!started && !try_again && !(started.error() == Errc::cancelled)) {
     fence(started.error());
     return *fence_;
@@ -193,28 +200,35 @@ Result<> PartitionLog::move_empty_log(std::int64_t offset) {
 // Rebuilds the state of the producers in `lost` as of `end`. Uses the saved state and the batches
 // after it, unless the saved state is newer than `end`. Otherwise reads all batches.
 // Requires: `lost` is sorted.
-Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost, std::int64_t end) {
+Result<> PartitionLog::read_back_producers(const std::vector<replication::ProducerId>& lost,
+                                           std::int64_t end) {
   reachable(probes::producers_read_back);
   reading_back_producers_ = true;
 
   ProducerStates found;
   const Time now = context_.clock.now();
   std::int64_t from = 0;
-  if (const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers; saved && saved->end_offset <= end) {
+  if (const std::optional<ProducerCheckpoint>& saved = checkpoints_.contents().producers;
+      saved && saved->end_offset <= end) {
     from = saved->end_offset;
     found.restore(saved->entries, now);
   }
 
   for (const SegmentPtr& segment : segments_.all()) {
-    if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from) continue;
+    if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from)
+      continue;
     const std::shared_ptr<File> file = TRY(segment->file(context_.disk, timeout()));
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
-    BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position, segment->written_bytes);
-    for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset; reached < end;) {
+    BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position,
+                       segment->written_bytes);
+    for (std::int64_t reached = start == nullptr ? segment->base_offset : start->offset;
+         reached < end;) {
       // Producer state must not be taken from a damaged header.
       Result<std::optional<BatchHeader>> next = walker.next(BatchWalker::Depth::checksums);
-      if (next && *next && (*next)->base_offset != reached) next = Error(Errc::corrupt, "not the batch that was written here");
-      if (!next && next.error() == Errc::corrupt) segment->suspects.insert(std::max(reached, log_start_));
+      if (next && *next && (*next)->base_offset != reached)
+        next = Error(Errc::corrupt, "not the batch that was written here");
+      if (!next && next.error() == Errc::corrupt)
+        segment->suspects.insert(std::max(reached, log_start_));
       const std::optional<BatchHeader> header = TRY(next);
       if (!header.has_value() || header->next_offset() > end) break;
 

@@ -12,7 +12,8 @@ WallTime TrustedWall::at(Time now, WallTime wall) {
     jump_.reset();
     return wall;
   }
-  if (!jump_ || ahead > jump_->ahead + same || ahead < jump_->ahead - same) jump_ = Jump{ahead, now};
+  if (!jump_ || ahead > jump_->ahead + same || ahead < jump_->ahead - same)
+    jump_ = Jump{ahead, now};
   if (now - jump_->seen < trust_delay) return expected;
   believed_at_ = now;
   believed_ = wall;

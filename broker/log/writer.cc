@@ -7,8 +7,8 @@
 namespace faultline {
 
 namespace {
-// A gathered write takes at most 1024 pieces (IOV_MAX). The bytes are limited so that the first appends of a group do not wait
-// for long.
+// A gathered write takes at most 1024 pieces (IOV_MAX). The bytes are limited so that the first
+// appends of a group do not wait for long.
 constexpr std::size_t group_batches_max = 512;
 constexpr std::size_t group_bytes_max = 8 << 20;
 }  // namespace
@@ -25,7 +25,8 @@ void PartitionLog::write_queued() {
     if (!guard) break;  // The fiber was cancelled because the log is shutting down.
     if (queue_.empty() || cut_to_.has_value()) break;
     std::vector<Queued> group = next_group();
-    if (const Result<> written = write_group(group); !written && written.error() == Errc::cancelled) break;
+    if (const Result<> written = write_group(group); !written && written.error() == Errc::cancelled)
+      break;
   }
   writer_runs_ = false;
 }
@@ -35,7 +36,9 @@ std::vector<PartitionLog::Queued> PartitionLog::next_group() {
   std::size_t bytes = 0;
   while (!queue_.empty() && group.size() < group_batches_max) {
     const Queued& next = queue_.front();
-    if (!group.empty() && (next.segment != group.front().segment || bytes + next.header.bytes > group_bytes_max)) break;
+    if (!group.empty() &&
+        (next.segment != group.front().segment || bytes + next.header.bytes > group_bytes_max))
+      break;
     bytes += next.header.bytes;
     group.push_back(std::move(queue_.front()));
     queue_.pop_front();
@@ -79,8 +82,8 @@ Result<> PartitionLog::write_group(std::vector<Queued>& group) {
     bytes_since_checkpoint_ += queued.header.bytes;
   }
   written_end_ = segment->next_offset;
-  // With flush.messages above 1 there may be no sync for a long time. The checkpoint limits what the log has to remember until
-  // then.
+  // With flush.messages above 1 there may be no sync for a long time. The checkpoint limits what
+  // the log has to remember until then.
   if (must_flush() || must_checkpoint()) start_flusher();
   if (written_listener_) written_listener_();
   if (config_.group_commit()) {

@@ -1,5 +1,5 @@
-// Client quotas in the metadata: whom a quota is set for, its record, and the table of all quotas of one kind (KIP-546).
-// broker/quota says what they mean.
+// Client quotas in the metadata: whom a quota is set for, its record, and the table of all quotas
+// of one kind (KIP-546). broker/quota says what they mean.
 #pragma once
 
 #include <array>
@@ -37,7 +37,8 @@ struct QuotaName {
 
   template <class Self>
   static constexpr auto fields() {
-    return codec::field_list(codec::field("scope", &Self::scope), codec::field("name", &Self::name));
+    return codec::field_list(codec::field("scope", &Self::scope),
+                             codec::field("name", &Self::name));
   }
 };
 
@@ -51,13 +52,18 @@ struct QuotaEntity {
   QuotaName ip = {};
 
   bool operator==(const QuotaEntity&) const = default;
-  operator QuotaEntityView() const { return {{{user.scope, user.name}, {client_id.scope, client_id.name}, {ip.scope, ip.name}}}; }
-  std::size_t name_bytes() const { return user.name.size() + client_id.name.size() + ip.name.size(); }
+  operator QuotaEntityView() const {
+    return {{{user.scope, user.name}, {client_id.scope, client_id.name}, {ip.scope, ip.name}}};
+  }
+  std::size_t name_bytes() const {
+    return user.name.size() + client_id.name.size() + ip.name.size();
+  }
 
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("user", &Self::user), field("client_id", &Self::client_id), field("ip", &Self::ip));
+    return codec::field_list(field("user", &Self::user), field("client_id", &Self::client_id),
+                             field("ip", &Self::ip));
   }
 };
 
@@ -85,7 +91,8 @@ struct ClientQuotaRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("kind", &Self::kind), field("entity", &Self::entity), field("value", &Self::value));
+    return codec::field_list(field("kind", &Self::kind), field("entity", &Self::entity),
+                             field("value", &Self::value));
   }
 };
 

@@ -7,7 +7,8 @@
 namespace faultline::metadata {
 
 std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max) {
-  if (metadata_version_max < metadata_version_of_coordinators) return {{std::string(metadata_version), 1, 1}};
+  if (metadata_version_max < metadata_version_of_coordinators)
+    return {{std::string(metadata_version), 1, 1}};
   return {{std::string(metadata_version), 1, static_cast<std::int16_t>(metadata_version_max)},
           {std::string(group_version), 0, 1},
           {std::string(transaction_version), 0, 2}};

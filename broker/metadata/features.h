@@ -1,5 +1,6 @@
-// Features: abilities that all brokers must have before one of them may use it (KIP-584). Brokers report at their registration
-// which levels they know; the controller records the level that the whole cluster uses.
+// Features: abilities that all brokers must have before one of them may use it (KIP-584). Brokers
+// report at their registration which levels they know; the controller records the level that the
+// whole cluster uses.
 #pragma once
 
 #include <vector>
@@ -22,7 +23,8 @@ inline constexpr std::string_view transaction_version = "transaction.version";
 
 /// Returns the features and levels that this program supports when metadata.version is limited to
 /// `metadata_version_max`.
-std::vector<FeatureRange> supported_features(std::int32_t metadata_version_max = metadata_version_of_security);
+std::vector<FeatureRange> supported_features(
+    std::int32_t metadata_version_max = metadata_version_of_security);
 
 class ClusterImage;
 /// The level that the cluster uses; 0 if the feature is off.

@@ -33,11 +33,14 @@ Result<> ClusterImage::apply(const Record& record) {
   return {};
 }
 
-Result<> ClusterImage::take(const SnapshotRecord& record) { return misfit(record, "only a snapshot begins with it"); }
+Result<> ClusterImage::take(const SnapshotRecord& record) {
+  return misfit(record, "only a snapshot begins with it");
+}
 
 Result<> ClusterImage::take(const BrokerRecord& record) {
   const BrokerRecord* known = broker(record.broker_id);
-  if (known != nullptr && record.broker_epoch < known->broker_epoch) return misfit(record, "its epoch goes back");
+  if (known != nullptr && record.broker_epoch < known->broker_epoch)
+    return misfit(record, "its epoch goes back");
   brokers_[record.broker_id] = record;
   brokers_as_of_ = applied_ + 1;
   return {};
@@ -82,7 +85,8 @@ Result<> ClusterImage::take(const PartitionRecord& record) {
     return {};
   }
   PartitionRecord& known = partitions[index];
-  if (record.partition_epoch <= known.partition_epoch) return misfit(record, "its partition epoch does not grow");
+  if (record.partition_epoch <= known.partition_epoch)
+    return misfit(record, "its partition epoch does not grow");
   if (record.leader_epoch < known.leader_epoch) return misfit(record, "its leader epoch goes back");
   known = record;
   return {};
@@ -95,7 +99,8 @@ Result<> ClusterImage::take(const ConfigRecord& record) {
     return {};
   }
   const auto found = configs_.find(name);
-  if (found == configs_.end() || found->second.erase(record.key) == 0) return misfit(record, "it was not set");
+  if (found == configs_.end() || found->second.erase(record.key) == 0)
+    return misfit(record, "it was not set");
   if (found->second.empty()) configs_.erase(found);
   return {};
 }
@@ -107,7 +112,8 @@ Result<> ClusterImage::take(const ProducerIdsRecord& record) {
 }
 
 Result<> ClusterImage::take(const FeatureRecord& record) {
-  if (record.name.empty() || record.level < 0) return misfit(record, "a feature has a name and a level");
+  if (record.name.empty() || record.level < 0)
+    return misfit(record, "a feature has a name and a level");
   if (record.level > 0) {
     features_.insert_or_assign(record.name, record.level);
   } else if (features_.erase(record.name) == 0) {
@@ -126,7 +132,8 @@ Result<> ClusterImage::take(const ScramRecord& record) {
 }
 
 Result<> ClusterImage::take(const AclRecord& record) {
-  if (const Outcome<> legal = acl::check(record.binding); !legal) return misfit(record, legal.error().message);
+  if (const Outcome<> legal = acl::check(record.binding); !legal)
+    return misfit(record, legal.error().message);
   const bool changed = record.removed ? acls_.remove(record.binding) : acls_.add(record.binding);
   if (!changed) return misfit(record, "it changes nothing");
   acls_as_of_ = applied_ + 1;
@@ -136,7 +143,8 @@ Result<> ClusterImage::take(const AclRecord& record) {
 Result<> ClusterImage::take(const ClientQuotaRecord& record) {
   const auto kind = static_cast<std::uint8_t>(record.kind);
   if (kind >= quotas_.size()) return misfit(record, "there is no such kind of quota");
-  if (!std::isfinite(record.value) || record.value < 0) return misfit(record, "a quota is a positive number");
+  if (!std::isfinite(record.value) || record.value < 0)
+    return misfit(record, "a quota is a positive number");
   if (record.value > 0) {
     quotas_[kind].insert_or_assign(record.entity, record.value);
   } else if (quotas_[kind].erase(record.entity) == 0) {
@@ -173,7 +181,8 @@ const TopicImage* ClusterImage::similar_topic(std::string_view name) const {
 
 const PartitionRecord* ClusterImage::partition(const Uuid& topic_id, std::int32_t index) const {
   const TopicImage* found = topic(topic_id);
-  if (found == nullptr || index < 0 || static_cast<std::size_t>(index) >= found->partitions.size()) return nullptr;
+  if (found == nullptr || index < 0 || static_cast<std::size_t>(index) >= found->partitions.size())
+    return nullptr;
   return &found->partitions[static_cast<std::size_t>(index)];
 }
 
@@ -192,13 +201,15 @@ std::vector<Record> ClusterImage::snapshot() const {
   }
 
   for (const auto& [name, values] : configs_) {
-    for (const auto& [key, value] : values) records.emplace_back(ConfigRecord{name.first, name.second, key, value});
+    for (const auto& [key, value] : values)
+      records.emplace_back(ConfigRecord{name.first, name.second, key, value});
   }
   records.emplace_back(producer_ids_);
   for (const auto& [name, level] : features_) records.emplace_back(FeatureRecord{name, level});
 
   for (const auto& [name, credential] : scram_credentials_) records.emplace_back(credential);
-  for (acl::Binding& binding : acls_.matching({})) records.emplace_back(AclRecord{std::move(binding)});
+  for (acl::Binding& binding : acls_.matching({}))
+    records.emplace_back(AclRecord{std::move(binding)});
   for (std::size_t kind = 0; kind < quotas_.size(); ++kind) {
     for (const auto& [entity, value] : quotas_[kind])
       records.emplace_back(ClientQuotaRecord{static_cast<QuotaKind>(kind), entity, value});
@@ -208,7 +219,8 @@ std::vector<Record> ClusterImage::snapshot() const {
 
 Result<ClusterImage> ClusterImage::from_snapshot(const std::vector<Record>& records) {
   const auto* head = records.empty() ? nullptr : std::get_if<SnapshotRecord>(&records.front());
-  if (head == nullptr || head->applied < 0) return Error(Errc::corrupt, "a metadata snapshot does not begin with its head");
+  if (head == nullptr || head->applied < 0)
+    return Error(Errc::corrupt, "a metadata snapshot does not begin with its head");
   ClusterImage image;
   for (std::size_t i = 1; i < records.size(); ++i) TRY(image.apply(records[i]));
   image.applied_ = image.acls_as_of_ = image.quotas_as_of_ = head->applied;
@@ -216,17 +228,20 @@ Result<ClusterImage> ClusterImage::from_snapshot(const std::vector<Record>& reco
   return image;
 }
 
-bool ClusterImage::operator==(const ClusterImage& other) const { return snapshot() == other.snapshot(); }
+bool ClusterImage::operator==(const ClusterImage& other) const {
+  return snapshot() == other.snapshot();
+}
 
 namespace {
 
-void check_partition(const ClusterImage& image, const TopicImage& topic, const PartitionRecord& partition,
-                     std::vector<std::string>& broken) {
+void check_partition(const ClusterImage& image, const TopicImage& topic,
+                     const PartitionRecord& partition, std::vector<std::string>& broken) {
   const auto require = [&](bool holds, std::string_view rule) {
     if (!holds) broken.push_back(fmt::format("{}-{}: {}", topic.name, partition.partition, rule));
   };
   const auto within = [&](const std::vector<BrokerId>& part) {
-    return std::all_of(part.begin(), part.end(), [&](BrokerId id) { return contains(partition.replicas, id); });
+    return std::all_of(part.begin(), part.end(),
+                       [&](BrokerId id) { return contains(partition.replicas, id); });
   };
   const auto distinct = [](const std::vector<BrokerId>& ids) {
     return std::set<BrokerId>(ids.begin(), ids.end()).size() == ids.size();
@@ -243,17 +258,22 @@ void check_partition(const ClusterImage& image, const TopicImage& topic, const P
   require(within(partition.adding), "a replica being added is no replica");
   require(within(partition.removing), "a replica being removed is no replica");
 
-  require(std::none_of(partition.isr.begin(), partition.isr.end(), [&](BrokerId id) { return contains(partition.elr, id); }),
+  require(std::none_of(partition.isr.begin(), partition.isr.end(),
+                       [&](BrokerId id) { return contains(partition.elr, id); }),
           "a broker is in ISR and ELR");
   require(std::none_of(partition.last_known_elr.begin(), partition.last_known_elr.end(),
-                       [&](BrokerId id) { return contains(partition.isr, id) || contains(partition.elr, id); }),
+                       [&](BrokerId id) {
+                         return contains(partition.isr, id) || contains(partition.elr, id);
+                       }),
           "a broker is in the last known ELR, and in ISR or ELR");
-  require(std::all_of(partition.isr.begin(), partition.isr.end(), [&](BrokerId id) { return !image.broker(id)->fenced; }),
+  require(std::all_of(partition.isr.begin(), partition.isr.end(),
+                      [&](BrokerId id) { return !image.broker(id)->fenced; }),
           "a fenced broker is in the ISR");
 
   if (partition.leader != no_broker) {
     require(contains(partition.isr, partition.leader), "the leader is not in the ISR");
-    require(!partition.recovering || partition.isr.size() == 1, "a recovering leader is not alone in the ISR");
+    require(!partition.recovering || partition.isr.size() == 1,
+            "a recovering leader is not alone in the ISR");
   }
 }
 
@@ -273,7 +293,8 @@ std::vector<std::string> ClusterImage::broken_invariants() const {
     for (const PartitionRecord& partition : topic.partitions) {
       const auto known = [&](BrokerId replica) { return broker(replica) != nullptr; };
       if (!std::all_of(partition.isr.begin(), partition.isr.end(), known)) {
-        broken.push_back(fmt::format("{}-{}: an ISR member is not registered", topic.name, partition.partition));
+        broken.push_back(
+            fmt::format("{}-{}: an ISR member is not registered", topic.name, partition.partition));
         continue;
       }
       check_partition(*this, topic, partition, broken);

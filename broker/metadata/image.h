@@ -38,8 +38,8 @@ struct TopicImage {
 class ClusterImage {
  public:
   /// Applies the next record.
-  /// Errors: corrupt: it does not fit the earlier records, which never happens in a log of the controller. The image is
-  /// unchanged.
+  /// Errors: corrupt: it does not fit the earlier records, which never happens in a log of the
+  /// controller. The image is unchanged.
   Result<> apply(const Record& record);
 
   /// Returns how many records were applied since the cluster began, which is also the number of the
@@ -67,7 +67,9 @@ class ClusterImage {
 
   /// Returns the values that were set for the resource, without defaults.
   const ConfigValues& config(ConfigScope scope, std::string_view name) const;
-  const std::map<std::pair<ConfigScope, std::string>, ConfigValues>& configs() const { return configs_; }
+  const std::map<std::pair<ConfigScope, std::string>, ConfigValues>& configs() const {
+    return configs_;
+  }
 
   std::int64_t next_producer_id() const { return producer_ids_.next_producer_id; }
   const ProducerIdsRecord& producer_ids() const { return producer_ids_; }

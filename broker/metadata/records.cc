@@ -49,7 +49,8 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
   std::uint8_t version = 0;
   std::uint32_t count = 0;
   if (!reader.integer(version)) return reader.error();
-  if (version != format_version) return Error(Errc::unsupported, fmt::format("metadata records of version {}", version));
+  if (version != format_version)
+    return Error(Errc::unsupported, fmt::format("metadata records of version {}", version));
   if (!reader.uvarint(count)) return reader.error();
   constexpr std::size_t record_bytes_min = 2;
   if (!reader.begin_array(count, record_bytes_min)) return reader.error();
@@ -58,14 +59,16 @@ Result<std::vector<Record>> decode(const Slice& bytes) {
     std::uint8_t type = 0;
     if (!reader.integer(type) || !read_record(reader, type, record)) return reader.error();
   }
-  if (reader.remaining() != 0) return Error(Errc::malformed, fmt::format("{} bytes after the records", reader.remaining()));
+  if (reader.remaining() != 0)
+    return Error(Errc::malformed, fmt::format("{} bytes after the records", reader.remaining()));
   return records;
 }
 
 std::string to_string(const Record& record) {
   std::string text(type_names[record.index()]);
   text += ' ';
-  if (const auto* scram = std::get_if<ScramRecord>(&record)) return text + "of " + scram->user;  // The keys in a SCRAM record are secret.
+  // The keys in a SCRAM record are secret.
+  if (const auto* scram = std::get_if<ScramRecord>(&record)) return text + "of " + scram->user;
   std::visit([&](const auto& body) { codec::print_value(text, body, format.version); }, record);
   return text;
 }

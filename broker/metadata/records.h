@@ -1,5 +1,5 @@
-// The records of the cluster's metadata. The controller writes its decisions as records, and every broker applies the committed
-// ones to the same image (broker/metadata/image.h).
+// The records of the cluster's metadata. The controller writes its decisions as records, and every
+// broker applies the committed ones to the same image (broker/metadata/image.h).
 //
 // A record holds the complete new state of one object, not a delta. So applying a record replaces
 // the old state, and a snapshot is a list of the current states. As with Kafka's own messages, one
@@ -42,7 +42,8 @@ struct Endpoint {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("listener", &Self::listener), field("host", &Self::host), field("port", &Self::port));
+    return codec::field_list(field("listener", &Self::listener), field("host", &Self::host),
+                             field("port", &Self::port));
   }
 };
 
@@ -58,7 +59,8 @@ struct FeatureRange {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("name", &Self::name), field("min", &Self::min), field("max", &Self::max));
+    return codec::field_list(field("name", &Self::name), field("min", &Self::min),
+                             field("max", &Self::max));
   }
 };
 
@@ -72,8 +74,11 @@ struct BrokerRecord {
   std::vector<Endpoint> endpoints;
   std::optional<std::string> rack;
   std::vector<Uuid> directories;
-  bool fenced = true;  // A fenced broker leads no partition and is in no ISR. Its session has expired, or it has not applied the metadata yet.
-  bool shutting_down = false;  // Whether the broker has asked to shut down and is handing over its leaderships.
+  /// A fenced broker leads no partition and is in no ISR. Its session has expired, or it has not
+  /// applied the metadata yet.
+  bool fenced = true;
+  /// Whether the broker has asked to shut down and is handing over its leaderships.
+  bool shutting_down = false;
   std::vector<FeatureRange> features;
 
   bool operator==(const BrokerRecord&) const = default;
@@ -84,11 +89,12 @@ struct BrokerRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
-                             field("incarnation", &Self::incarnation), field("endpoints", &Self::endpoints),
-                             field("rack", &Self::rack), field("directories", &Self::directories), field("fenced", &Self::fenced),
-                             field("shutting_down", &Self::shutting_down),
-                             field("features", &Self::features, codec::tagged(0, 0)));
+    return codec::field_list(
+        field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
+        field("incarnation", &Self::incarnation), field("endpoints", &Self::endpoints),
+        field("rack", &Self::rack), field("directories", &Self::directories),
+        field("fenced", &Self::fenced), field("shutting_down", &Self::shutting_down),
+        field("features", &Self::features, codec::tagged(0, 0)));
   }
 };
 
@@ -128,8 +134,8 @@ struct RemoveTopicRecord {
   }
 };
 
-/// Invariants: isr, elr, last_known_elr, adding and removing are parts of replicas; the first three are disjoint; the leader is
-/// in the ISR.
+/// Invariants: isr, elr, last_known_elr, adding and removing are parts of replicas; the first three
+/// are disjoint; the leader is in the ISR.
 struct PartitionRecord {
   Uuid topic_id;
   std::int32_t partition = 0;
@@ -143,21 +149,25 @@ struct PartitionRecord {
   std::vector<BrokerId>
       last_known_elr;  // The last replicas with all records. They matter if ISR and ELR are empty.
   BrokerId leader = no_broker;
-  std::int32_t leader_epoch = 0;  // This epoch increases with every leader change, including a change to no leader.
+  /// This epoch increases with every leader change, including a change to no leader.
+  std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;  // This epoch increases with every change.
-  bool recovering = false;  // Whether the leader is recovering from an unclean election. It is the only ISR member until it reports the end of its recovery.
+  /// Whether the leader is recovering from an unclean election. It is the only ISR member until it
+  /// reports the end of its recovery.
+  bool recovering = false;
 
   bool operator==(const PartitionRecord&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("topic_id", &Self::topic_id), field("partition", &Self::partition),
-                             field("replicas", &Self::replicas), field("adding", &Self::adding),
-                             field("removing", &Self::removing), field("isr", &Self::isr), field("elr", &Self::elr),
-                             field("last_known_elr", &Self::last_known_elr), field("leader", &Self::leader),
-                             field("leader_epoch", &Self::leader_epoch), field("partition_epoch", &Self::partition_epoch),
-                             field("recovering", &Self::recovering));
+    return codec::field_list(
+        field("topic_id", &Self::topic_id), field("partition", &Self::partition),
+        field("replicas", &Self::replicas), field("adding", &Self::adding),
+        field("removing", &Self::removing), field("isr", &Self::isr), field("elr", &Self::elr),
+        field("last_known_elr", &Self::last_known_elr), field("leader", &Self::leader),
+        field("leader_epoch", &Self::leader_epoch),
+        field("partition_epoch", &Self::partition_epoch), field("recovering", &Self::recovering));
   }
 };
 
@@ -175,15 +185,16 @@ struct ConfigRecord {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("scope", &Self::scope), field("name", &Self::name), field("key", &Self::key),
-                             field("value", &Self::value));
+    return codec::field_list(field("scope", &Self::scope), field("name", &Self::name),
+                             field("key", &Self::key), field("value", &Self::value));
   }
 };
 
 /// All producer ids below `next_producer_id` have been allocated.
 struct ProducerIdsRecord {
   std::int64_t next_producer_id = 0;
-  /// Numbers from `hidden_from` on become ids by a permutation with this key (broker/node/producer_ids.h); zero: none yet.
+  /// Numbers from `hidden_from` on become ids by a permutation with this key
+  /// (broker/node/producer_ids.h); zero: none yet.
   Uuid secret = {};
   std::int64_t hidden_from = 0;
 
@@ -240,7 +251,8 @@ struct ScramRecord {
     using codec::field;
     return codec::field_list(field("user", &Self::user), field("mechanism", &Self::mechanism),
                              field("iterations", &Self::iterations), field("salt", &Self::salt),
-                             field("stored_key", &Self::stored_key), field("server_key", &Self::server_key));
+                             field("stored_key", &Self::stored_key),
+                             field("server_key", &Self::server_key));
   }
 };
 
@@ -254,13 +266,15 @@ struct AclRecord {
 
   template <class Self>
   static constexpr auto fields() {
-    return codec::field_list(codec::field("binding", &Self::binding), codec::field("removed", &Self::removed));
+    return codec::field_list(codec::field("binding", &Self::binding),
+                             codec::field("removed", &Self::removed));
   }
 };
 
 /// On the wire, a record's type is its index in this list. Add new types at the end.
-using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord, RemoveTopicRecord, PartitionRecord,
-                            ConfigRecord, ProducerIdsRecord, FeatureRecord, ScramRecord, AclRecord, ClientQuotaRecord>;
+using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, TopicRecord,
+                            RemoveTopicRecord, PartitionRecord, ConfigRecord, ProducerIdsRecord,
+                            FeatureRecord, ScramRecord, AclRecord, ClientQuotaRecord>;
 
 /// Encodes records that take effect together as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);

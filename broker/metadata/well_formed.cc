@@ -13,14 +13,19 @@ bool is_well_formed(const BrokerRecord& broker) {
 }
 
 // The topic name is checked because it is used in directory names.
-bool is_well_formed(const TopicRecord& topic) { return !topic.topic_id.is_zero() && check_topic_name(topic.name).has_value(); }
+bool is_well_formed(const TopicRecord& topic) {
+  return !topic.topic_id.is_zero() && check_topic_name(topic.name).has_value();
+}
 
 bool is_well_formed(const PartitionRecord& partition) {
   const auto are_replicas = [&](const std::vector<BrokerId>& ids) {
-    return std::ranges::all_of(ids, [&](BrokerId id) { return id >= 0 && std::ranges::count(partition.replicas, id) == 1; });
+    return std::ranges::all_of(ids, [&](BrokerId id) {
+      return id >= 0 && std::ranges::count(partition.replicas, id) == 1;
+    });
   };
-  return !partition.replicas.empty() && are_replicas(partition.replicas) && are_replicas(partition.isr) &&
-         are_replicas(partition.elr) && (partition.leader == no_broker || contains(partition.isr, partition.leader)) &&
+  return !partition.replicas.empty() && are_replicas(partition.replicas) &&
+         are_replicas(partition.isr) && are_replicas(partition.elr) &&
+         (partition.leader == no_broker || contains(partition.isr, partition.leader)) &&
          partition.leader_epoch >= 0 && partition.partition_epoch >= 0;
 }
 

@@ -12,29 +12,40 @@ namespace {
 
 class ChangeFinder {
  public:
-  ChangeFinder(const metadata::ClusterImage& image, const BrokerConfig& config) : image_(image), config_(config) {}
+  ChangeFinder(const metadata::ClusterImage& image, const BrokerConfig& config)
+      : image_(image), config_(config) {}
 
   void take(const metadata::BrokerRecord& after) {
-    const metadata::BrokerRecord* before = latest(brokers_, after.broker_id, after, image_.broker(after.broker_id));
+    const metadata::BrokerRecord* before =
+        latest(brokers_, after.broker_id, after, image_.broker(after.broker_id));
     const auto tell = [&](ChangeKind kind) { add(kind, after.broker_id, {}); };
     if (before != nullptr && !before->fenced && after.fenced)
-      tell(before->shutting_down || after.shutting_down ? ChangeKind::broker_left : ChangeKind::broker_fenced);
-    if (before == nullptr || before->broker_epoch != after.broker_epoch) tell(ChangeKind::broker_registered);
-    if (before != nullptr && !before->shutting_down && after.shutting_down && !after.fenced) tell(ChangeKind::broker_leaving);
+      tell(before->shutting_down || after.shutting_down ? ChangeKind::broker_left
+                                                        : ChangeKind::broker_fenced);
+    if (before == nullptr || before->broker_epoch != after.broker_epoch)
+      tell(ChangeKind::broker_registered);
+    if (before != nullptr && !before->shutting_down && after.shutting_down && !after.fenced)
+      tell(ChangeKind::broker_leaving);
     if ((before == nullptr || before->fenced) && !after.fenced) tell(ChangeKind::broker_unfenced);
   }
 
-  void take(const metadata::RemoveBrokerRecord& record) { add(ChangeKind::broker_unregistered, record.broker_id, {}); }
-  void take(const metadata::TopicRecord& record) { add(ChangeKind::topic_created, metadata::no_broker, record.name); }
+  void take(const metadata::RemoveBrokerRecord& record) {
+    add(ChangeKind::broker_unregistered, record.broker_id, {});
+  }
+  void take(const metadata::TopicRecord& record) {
+    add(ChangeKind::topic_created, metadata::no_broker, record.name);
+  }
 
   void take(const metadata::RemoveTopicRecord& record) {
-    if (const auto* topic = image_.topic(record.topic_id)) add(ChangeKind::topic_deleted, metadata::no_broker, topic->name);
+    if (const auto* topic = image_.topic(record.topic_id))
+      add(ChangeKind::topic_deleted, metadata::no_broker, topic->name);
   }
 
   void take(const metadata::PartitionRecord& after) {
     const metadata::PartitionRecord* known = image_.partition(after.topic_id, after.partition);
     if (known == nullptr) return;
-    const metadata::PartitionRecord& before = *latest(partitions_, {after.topic_id, after.partition}, after, known);
+    const metadata::PartitionRecord& before =
+        *latest(partitions_, {after.topic_id, after.partition}, after, known);
     const std::string& topic = image_.topic(after.topic_id)->name;
     if (before.leader != after.leader) compare_leaders(before, after, topic);
     // When a partition goes offline or comes back online, its ISR change is implied and is not
@@ -44,7 +55,8 @@ class ChangeFinder {
     if (was_online) compare_in_sync_sets(before, after, topic);
     const bool is_below = is_below_minimum(after, topic);
     if (is_below != (was_online && is_below_minimum(before, topic)))
-      add(is_below ? ChangeKind::below_min_isr : ChangeKind::min_isr_restored, metadata::no_broker, topic, after.partition);
+      add(is_below ? ChangeKind::below_min_isr : ChangeKind::min_isr_restored, metadata::no_broker,
+          topic, after.partition);
   }
 
   /// Other records tell nothing about the health of the cluster.
@@ -56,20 +68,23 @@ class ChangeFinder {
   /// Returns the record for `key` that precedes `next`. One entry may have several records for the
   /// same key. For the first of them, the result is `in_image`.
   template <class Key, class Record>
-  static const Record* latest(std::map<Key, const Record*>& seen, const Key& key, const Record& next, const Record* in_image) {
+  static const Record* latest(std::map<Key, const Record*>& seen, const Key& key,
+                              const Record& next, const Record* in_image) {
     return std::exchange(seen.try_emplace(key, in_image).first->second, &next);
   }
 
-  ChangeSummary& add(ChangeKind kind, metadata::BrokerId broker, const std::string& topic, std::int32_t partition = -1) {
+  ChangeSummary& add(ChangeKind kind, metadata::BrokerId broker, const std::string& topic,
+                     std::int32_t partition = -1) {
     ChangeSummary& summary = found.summaries[{kind, broker}];
     ++summary.count;
     if (!topic.empty() && summary.examples.size() < ChangeSummary::examples_max)
-      summary.examples.push_back(partition < 0 ? topic : to_string(TopicPartition{topic, partition}));
+      summary.examples.push_back(partition < 0 ? topic
+                                               : to_string(TopicPartition{topic, partition}));
     return summary;
   }
 
-  void compare_leaders(const metadata::PartitionRecord& before, const metadata::PartitionRecord& after,
-                       const std::string& topic) {
+  void compare_leaders(const metadata::PartitionRecord& before,
+                       const metadata::PartitionRecord& after, const std::string& topic) {
     if (after.leader == metadata::no_broker) {
       add(ChangeKind::partition_offline, before.leader, topic, after.partition);
       return;
@@ -77,22 +92,27 @@ class ChangeFinder {
     if (before.leader == metadata::no_broker) {
       add(ChangeKind::partition_online, after.leader, topic, after.partition);
     } else {
-      add(ChangeKind::leader_moved, before.leader, topic, after.partition).new_leaders.insert(after.leader);
+      add(ChangeKind::leader_moved, before.leader, topic, after.partition)
+          .new_leaders.insert(after.leader);
     }
-    const bool had_all_records = metadata::contains(before.isr, after.leader) || metadata::contains(before.elr, after.leader);
+    const bool had_all_records = metadata::contains(before.isr, after.leader) ||
+                                 metadata::contains(before.elr, after.leader);
     if (!after.recovering || had_all_records) return;
     add(ChangeKind::unclean_election, after.leader, topic, after.partition);
     ++found.unclean_elections;
   }
 
-  void compare_in_sync_sets(const metadata::PartitionRecord& before, const metadata::PartitionRecord& after,
-                            const std::string& topic) {
+  void compare_in_sync_sets(const metadata::PartitionRecord& before,
+                            const metadata::PartitionRecord& after, const std::string& topic) {
     bool shrank = false;
     bool expanded = false;
-    for (const metadata::BrokerId replica : after.replicas) {  // Only current replicas are compared, because a replica that was moved away has not fallen behind.
+    // Only current replicas are compared, because a replica that was moved away has not fallen
+    // behind.
+    for (const metadata::BrokerId replica : after.replicas) {
       const bool is_in_sync = metadata::contains(after.isr, replica);
       if (is_in_sync == metadata::contains(before.isr, replica)) continue;
-      add(is_in_sync ? ChangeKind::isr_expanded : ChangeKind::isr_shrank, replica, topic, after.partition);
+      add(is_in_sync ? ChangeKind::isr_expanded : ChangeKind::isr_shrank, replica, topic,
+          after.partition);
       (is_in_sync ? expanded : shrank) = true;
     }
     if (after.leader == config_.node_id) {
@@ -103,8 +123,10 @@ class ChangeFinder {
 
   bool is_below_minimum(const metadata::PartitionRecord& partition, const std::string& topic) {
     if (!defaults_) defaults_ = effective_broker_config(config_, image_).topic_defaults;
-    if (std::exchange(min_isr_topic_, &topic) != &topic) min_isr_ = min_isr_of(*defaults_, image_, topic);
-    return partition.isr.size() < replication::effective_min_isr(min_isr_, partition.replicas.size());
+    if (std::exchange(min_isr_topic_, &topic) != &topic)
+      min_isr_ = min_isr_of(*defaults_, image_, topic);
+    return partition.isr.size() <
+           replication::effective_min_isr(min_isr_, partition.replicas.size());
   }
 
   const metadata::ClusterImage& image_;
@@ -129,16 +151,19 @@ void ClusterChanges::merge_summaries(const ClusterChanges& later) {
   }
 }
 
-ClusterChanges changes_of(const std::vector<metadata::Record>& records, const metadata::ClusterImage& image,
-                          const BrokerConfig& config) {
+ClusterChanges changes_of(const std::vector<metadata::Record>& records,
+                          const metadata::ClusterImage& image, const BrokerConfig& config) {
   ChangeFinder finder(image, config);
-  for (const metadata::Record& record : records) std::visit([&](const auto& body) { finder.take(body); }, record);
+  for (const metadata::Record& record : records)
+    std::visit([&](const auto& body) { finder.take(body); }, record);
   return std::move(finder.found);
 }
 
-std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image, std::string_view topic) {
+std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image,
+                        std::string_view topic) {
   const metadata::ConfigValues& own = image.config(metadata::ConfigScope::topic, topic);
-  return own.empty() ? defaults.min_insync_replicas : with_overrides(defaults, own).min_insync_replicas;
+  return own.empty() ? defaults.min_insync_replicas
+                     : with_overrides(defaults, own).min_insync_replicas;
 }
 
 }  // namespace faultline

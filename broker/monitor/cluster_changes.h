@@ -27,12 +27,12 @@ enum class ChangeKind : std::uint8_t {
   broker_unregistered,
   topic_created,
   topic_deleted,
-  leader_moved,  // The summary names the old leader.
-  unclean_election,  // The summary names the new leader.
+  leader_moved,       // The summary names the old leader.
+  unclean_election,   // The summary names the new leader.
   partition_offline,  // The summary names the old leader.
-  partition_online,  // The summary names the new leader.
-  isr_shrank,  // The summary names the replica that has left the ISR.
-  isr_expanded,  // The summary names the replica that has joined the ISR.
+  partition_online,   // The summary names the new leader.
+  isr_shrank,         // The summary names the replica that has left the ISR.
+  isr_expanded,       // The summary names the replica that has joined the ISR.
   below_min_isr,
   min_isr_restored,
 };
@@ -41,7 +41,7 @@ struct ChangeSummary {
   static constexpr std::size_t examples_max = 3;
 
   std::int64_t count = 0;
-  std::vector<std::string> examples;  // The names of some affected partitions or topics.
+  std::vector<std::string> examples;         // The names of some affected partitions or topics.
   std::set<metadata::BrokerId> new_leaders;  // This set is used only for leader_moved.
 };
 
@@ -54,17 +54,20 @@ struct ClusterChanges {
   std::int64_t own_isr_expands = 0;
   std::int64_t unclean_elections = 0;
 
-  bool has_broker_changes() const { return !summaries.empty() && summaries.begin()->first.first < ChangeKind::topic_created; }
+  bool has_broker_changes() const {
+    return !summaries.empty() && summaries.begin()->first.first < ChangeKind::topic_created;
+  }
   /// Adds the summaries of later changes.
   void merge_summaries(const ClusterChanges& later);
 };
 
 /// Returns what `records` change in `image`. `config` is this node's configuration.
-ClusterChanges changes_of(const std::vector<metadata::Record>& records, const metadata::ClusterImage& image,
-                          const BrokerConfig& config);
+ClusterChanges changes_of(const std::vector<metadata::Record>& records,
+                          const metadata::ClusterImage& image, const BrokerConfig& config);
 
 /// Returns a topic's min.insync.replicas. `defaults` holds the effective topic defaults.
-std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image, std::string_view topic);
+std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image,
+                        std::string_view topic);
 
 /// Replicas that a reassignment is adding do not count as missing.
 inline bool is_under_replicated(const metadata::PartitionRecord& partition) {

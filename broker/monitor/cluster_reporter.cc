@@ -13,37 +13,54 @@ constexpr TracePoint cluster_state{"cluster.state", TraceLevel::notice};
 
 /// The trace point for each ChangeKind, in the order of the enum.
 constexpr std::array change_points{
-    TracePoint{"cluster.broker_registered", TraceLevel::notice}, TracePoint{"cluster.broker_leaving", TraceLevel::notice},
-    TracePoint{"cluster.broker_left", TraceLevel::notice},       TracePoint{"cluster.broker_fenced", TraceLevel::warning},
-    TracePoint{"cluster.broker_unfenced", TraceLevel::notice},   TracePoint{"cluster.broker_unregistered", TraceLevel::notice},
-    TracePoint{"cluster.topics_created", TraceLevel::notice},    TracePoint{"cluster.topics_deleted", TraceLevel::notice},
-    TracePoint{"cluster.leaders_elected", TraceLevel::notice},   TracePoint{"cluster.unclean_election", TraceLevel::error},
-    TracePoint{"cluster.partitions_offline", TraceLevel::error}, TracePoint{"cluster.partitions_online", TraceLevel::notice},
-    TracePoint{"cluster.isr_shrank", TraceLevel::warning},       TracePoint{"cluster.isr_expanded", TraceLevel::notice},
-    TracePoint{"cluster.below_min_isr", TraceLevel::error},      TracePoint{"cluster.min_isr_restored", TraceLevel::notice},
+    TracePoint{"cluster.broker_registered", TraceLevel::notice},
+    TracePoint{"cluster.broker_leaving", TraceLevel::notice},
+    TracePoint{"cluster.broker_left", TraceLevel::notice},
+    TracePoint{"cluster.broker_fenced", TraceLevel::warning},
+    TracePoint{"cluster.broker_unfenced", TraceLevel::notice},
+    TracePoint{"cluster.broker_unregistered", TraceLevel::notice},
+    TracePoint{"cluster.topics_created", TraceLevel::notice},
+    TracePoint{"cluster.topics_deleted", TraceLevel::notice},
+    TracePoint{"cluster.leaders_elected", TraceLevel::notice},
+    TracePoint{"cluster.unclean_election", TraceLevel::error},
+    TracePoint{"cluster.partitions_offline", TraceLevel::error},
+    TracePoint{"cluster.partitions_online", TraceLevel::notice},
+    TracePoint{"cluster.isr_shrank", TraceLevel::warning},
+    TracePoint{"cluster.isr_expanded", TraceLevel::notice},
+    TracePoint{"cluster.below_min_isr", TraceLevel::error},
+    TracePoint{"cluster.min_isr_restored", TraceLevel::notice},
 };
 static_assert(change_points.size() == static_cast<std::size_t>(ChangeKind::min_isr_restored) + 1);
 
-void write_summary(Trace& trace, ChangeKind kind, metadata::BrokerId broker, const ChangeSummary& summary) {
+void write_summary(Trace& trace, ChangeKind kind, metadata::BrokerId broker,
+                   const ChangeSummary& summary) {
   const TracePoint& point = change_points[static_cast<std::size_t>(kind)];
   if (kind < ChangeKind::topic_created) return trace.emit(point, {{"broker", broker}});
 
   const bool has_more = summary.count > std::ssize(summary.examples);
-  const std::string examples = fmt::format("{}{}", fmt::join(summary.examples, ","), has_more ? ",..." : "");
+  const std::string examples =
+      fmt::format("{}{}", fmt::join(summary.examples, ","), has_more ? ",..." : "");
   const TraceField count(kind < ChangeKind::leader_moved ? "topics" : "partitions", summary.count);
   const TraceField names("names", examples);
 
   switch (kind) {
     case ChangeKind::leader_moved:
-      return trace.emit(
-          point, {count, {"old_leader", broker}, {"new_leaders", fmt::to_string(fmt::join(summary.new_leaders, ","))}, names});
+      return trace.emit(point,
+                        {count,
+                         {"old_leader", broker},
+                         {"new_leaders", fmt::to_string(fmt::join(summary.new_leaders, ","))},
+                         names});
     case ChangeKind::unclean_election:
-      return trace.emit(point, {count, {"leader", broker}, names, {"effect", "acknowledged records may be lost"}});
-    case ChangeKind::partition_offline: return trace.emit(point, {count, {"old_leader", broker}, names});
+      return trace.emit(
+          point,
+          {count, {"leader", broker}, names, {"effect", "acknowledged records may be lost"}});
+    case ChangeKind::partition_offline:
+      return trace.emit(point, {count, {"old_leader", broker}, names});
     case ChangeKind::partition_online: return trace.emit(point, {count, {"leader", broker}, names});
     case ChangeKind::isr_shrank: return trace.emit(point, {count, {"without", broker}, names});
     case ChangeKind::isr_expanded: return trace.emit(point, {count, {"with", broker}, names});
-    case ChangeKind::below_min_isr: return trace.emit(point, {count, names, {"effect", "writes with acks=all are refused"}});
+    case ChangeKind::below_min_isr:
+      return trace.emit(point, {count, names, {"effect", "writes with acks=all are refused"}});
     default: return trace.emit(point, {count, names});
   }
 }
@@ -65,18 +82,20 @@ void write_state(Trace& trace, const metadata::ClusterImage& image) {
     }
   }
 
-  trace.emit(cluster_state, {{"brokers", image.brokers().size()},
-                             {"fenced", fenced.empty() ? "none" : fmt::to_string(fmt::join(fenced, ","))},
-                             {"partitions", partitions},
-                             {"offline", offline},
-                             {"under_replicated", under_replicated}});
+  trace.emit(cluster_state,
+             {{"brokers", image.brokers().size()},
+              {"fenced", fenced.empty() ? "none" : fmt::to_string(fmt::join(fenced, ","))},
+              {"partitions", partitions},
+              {"offline", offline},
+              {"under_replicated", under_replicated}});
 }
 
 }  // namespace
 
 Result<> ClusterReporter::run(Broker& broker) {
   broker.metadata().on_change([this, &broker] { check_caught_up(broker); });
-  broker.metadata().on_records([this, &broker](const std::vector<metadata::Record>& records) { take(broker, records); });
+  broker.metadata().on_records(
+      [this, &broker](const std::vector<metadata::Record>& records) { take(broker, records); });
   check_caught_up(broker);
   for (;;) {
     TRY(has_pending_.wait());
@@ -97,7 +116,8 @@ void ClusterReporter::check_caught_up(Broker& broker) {
   } else {
     const raft::Core& core = broker.quorum().core();
     const raft::Position& applied = broker.metadata().position();
-    has_caught_up_ = core.leader() && applied.term == core.term() && applied.index >= core.commit_index();
+    has_caught_up_ =
+        core.leader() && applied.term == core.term() && applied.index >= core.commit_index();
   }
   if (has_caught_up_) write_state(env_.trace, broker.image());
 }
@@ -107,7 +127,8 @@ void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& 
   if (!has_caught_up_) return;
   ClusterChanges changes = changes_of(records, broker.image(), broker.config());
   // When a single-node cluster is told to stop, its partitions go offline. This is not an error.
-  if (broker.config().is_alone() && changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))
+  if (broker.config().is_alone() &&
+      changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))
     changes.summaries.erase({ChangeKind::partition_offline, broker.node_id()});
   counts_.isr_shrinks += changes.own_isr_shrinks;
   counts_.isr_expands += changes.own_isr_expands;
@@ -119,7 +140,8 @@ void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& 
 }
 
 void ClusterReporter::write_pending() {
-  for (const auto& [key, summary] : pending_.summaries) write_summary(env_.trace, key.first, key.second, summary);
+  for (const auto& [key, summary] : pending_.summaries)
+    write_summary(env_.trace, key.first, key.second, summary);
   pending_ = {};
   has_pending_.reset();
 }

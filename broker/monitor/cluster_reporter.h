@@ -1,4 +1,5 @@
-// ClusterReporter: writes the cluster's committed changes into the trace, as the events "cluster.*", and counts some of them.
+// ClusterReporter: writes the cluster's committed changes into the trace, as the events
+// "cluster.*", and counts some of them.
 //
 // Every node applies the same records, so the log of any node describes the whole cluster. A
 // starting node replays old records without reporting them, and writes one line with the state that

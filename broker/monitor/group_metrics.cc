@@ -38,8 +38,8 @@ struct Commits {
 };
 
 /// This function yields, and looks the group up again after each yield.
-void read_group(const group::GroupMachine& machine, const std::string& id, const metadata::ClusterImage& image,
-                Commits& commits) {
+void read_group(const group::GroupMachine& machine, const std::string& id,
+                const metadata::ClusterImage& image, Commits& commits) {
   const monitor::Labels of_group = monitor::Labels().with("consumergroup", id);
   for (TopicPartition last{{}, INT32_MIN};; maybe_yield()) {
     const auto found = machine.groups().find(id);
@@ -50,7 +50,8 @@ void read_group(const group::GroupMachine& machine, const std::string& id, const
     last = next->first;
 
     const std::optional<group::OffsetValue>& committed = next->second.committed;
-    if (!committed || committed->offset < 0 || !group::topic_lives(last.topic, *committed, image)) continue;
+    if (!committed || committed->offset < 0 || !group::topic_lives(last.topic, *committed, image))
+      continue;
     const std::size_t bytes = bytes_per_commit + of_group.text().size() + last.topic.size();
     if (commits.bytes + bytes > commit_bytes_max) {
       ++commits.left_out;
@@ -58,16 +59,18 @@ void read_group(const group::GroupMachine& machine, const std::string& id, const
     }
 
     commits.bytes += bytes;
-    commits.all.push_back({of_group.with("topic", last.topic).with("partition", last.partition), committed->offset,
-                           commits.ends.try_emplace(last).first});
+    commits.all.push_back({of_group.with("topic", last.topic).with("partition", last.partition),
+                           committed->offset, commits.ends.try_emplace(last).first});
   }
 }
 
 void read_commits(Broker& broker, Commits& commits) {
   const metadata::TopicImage* topic = broker.image().topic(metadata::offsets_topic);
-  const auto shard_count = static_cast<std::int32_t>(topic == nullptr ? 0 : topic->partitions.size());
+  const auto shard_count =
+      static_cast<std::int32_t>(topic == nullptr ? 0 : topic->partitions.size());
   for (std::int32_t index = 0; index < shard_count; ++index) {
-    const Outcome<std::shared_ptr<coordinator::Shard>> shard = broker.groups().shards().of_partition(index);
+    const Outcome<std::shared_ptr<coordinator::Shard>> shard =
+        broker.groups().shards().of_partition(index);
     if (!shard) continue;
     const auto& machine = (*shard)->machine<group::GroupMachine>();
     for (auto next = machine.groups().begin(); next != machine.groups().end();) {
@@ -79,14 +82,18 @@ void read_commits(Broker& broker, Commits& commits) {
   }
 }
 
-client::ClientResult<> ask_leader(Broker& broker, metadata::BrokerId leader, const protocol::ListOffsetsRequest& request,
-                                  Time deadline, PartitionEnds& ends) {
-  const std::shared_ptr<client::Connection> connection = TRY(broker.peers().lane(leader, metrics_lane, deadline));
-  const protocol::ListOffsetsResponse response = TRY(connection->call(request, {.deadline = deadline}));
+client::ClientResult<> ask_leader(Broker& broker, metadata::BrokerId leader,
+                                  const protocol::ListOffsetsRequest& request, Time deadline,
+                                  PartitionEnds& ends) {
+  const std::shared_ptr<client::Connection> connection =
+      TRY(broker.peers().lane(leader, metrics_lane, deadline));
+  const protocol::ListOffsetsResponse response =
+      TRY(connection->call(request, {.deadline = deadline}));
   for (const auto& topic : response.topics) {
     for (const auto& partition : topic.partitions) {
       const auto wanted = ends.find({topic.name, partition.partition_index});
-      if (wanted != ends.end() && partition.error_code == ErrorCode::none) wanted->second = partition.offset;
+      if (wanted != ends.end() && partition.error_code == ErrorCode::none)
+        wanted->second = partition.offset;
       maybe_yield();
     }
   }
@@ -98,23 +105,29 @@ void find_ends(Broker& broker, Env& env, PartitionEnds& ends) {
   for (auto& [name, end] : ends) {
     maybe_yield();
     const metadata::TopicImage* topic = broker.image().topic(name.topic);
-    const metadata::PartitionRecord* record = topic == nullptr ? nullptr : broker.image().partition(topic->id, name.partition);
+    const metadata::PartitionRecord* record =
+        topic == nullptr ? nullptr : broker.image().partition(topic->id, name.partition);
     if (record == nullptr || record->leader == metadata::no_broker) continue;
     if (record->leader == broker.node_id()) {
-      if (const auto replica = broker.replicas().partition(topic->id, name.partition)) end = (*replica)->high_watermark();
+      if (const auto replica = broker.replicas().partition(topic->id, name.partition))
+        end = (*replica)->high_watermark();
       continue;
     }
 
     protocol::ListOffsetsRequest& request = requests[record->leader];
     request.replica_id = metadata::no_broker;
-    if (request.topics.empty() || request.topics.back().name != name.topic) request.topics.push_back({name.topic, {}});
-    request.topics.back().partitions.push_back({.partition_index = name.partition, .timestamp = latest_offset});
+    if (request.topics.empty() || request.topics.back().name != name.topic)
+      request.topics.push_back({name.topic, {}});
+    request.topics.back().partitions.push_back(
+        {.partition_index = name.partition, .timestamp = latest_offset});
   }
 
   const Time deadline = after(env.clock.now(), leaders_timeout);
   TaskGroup asking(env.tasks);
   for (const auto& entry : requests)
-    asking.spawn("lag", [&] { static_cast<void>(ask_leader(broker, entry.first, entry.second, deadline, ends)); });
+    asking.spawn("lag", [&] {
+      static_cast<void>(ask_leader(broker, entry.first, entry.second, deadline, ends));
+    });
   asking.join();
 }
 
@@ -124,8 +137,10 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
   Commits commits;
   read_commits(broker, commits);
   find_ends(broker, env, commits.ends);
-  monitor::Metric& offsets = page.gauge("kafka_consumergroup_current_offset", "The offset that a group has committed.");
-  monitor::Metric& lag = page.gauge("kafka_consumergroup_lag", "The high watermark minus the offset that a group has committed.");
+  monitor::Metric& offsets =
+      page.gauge("kafka_consumergroup_current_offset", "The offset that a group has committed.");
+  monitor::Metric& lag = page.gauge(
+      "kafka_consumergroup_lag", "The high watermark minus the offset that a group has committed.");
   for (; !commits.all.empty(); commits.all.pop_front()) {
     const Commits::Commit& commit = commits.all.front();
     offsets.add(commit.offset, commit.labels);
@@ -133,7 +148,8 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
       lag.add(std::max<std::int64_t>(*end - commit.offset, 0), commit.labels);
     maybe_yield();
   }
-  page.gauge("faultline_consumergroup_offsets_left_out", "Committed offsets for which this page had no space.")
+  page.gauge("faultline_consumergroup_offsets_left_out",
+             "Committed offsets for which this page had no space.")
       .add(commits.left_out);
 }
 

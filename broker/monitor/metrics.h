@@ -1,4 +1,5 @@
-// The metrics of a broker or controller, read from its state for each scrape. docs/broker/monitoring.md lists them.
+// The metrics of a broker or controller, read from its state for each scrape.
+// docs/broker/monitoring.md lists them.
 //
 // The metric names follow Strimzi's rules for Kafka's metrics, and kafka_exporter. That exporter is
 // one process for a cluster, while here every node is scraped. So exactly one node reports each
@@ -28,7 +29,8 @@ class NodeMetrics {
   explicit NodeMetrics(Env& env);
 
   /// Suspends for at most a second to query the disk space.
-  void write(monitor::MetricsPage& page, Broker& broker, const ChangeCounts& changes, const quorum::CommitTimes& commits);
+  void write(monitor::MetricsPage& page, Broker& broker, const ChangeCounts& changes,
+             const quorum::CommitTimes& commits);
 
  private:
   void write_idle_share(monitor::MetricsPage& page);

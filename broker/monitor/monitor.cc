@@ -19,12 +19,15 @@ Result<> BrokerMonitor::listen() {
 }
 
 Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
-  env_.trace.emit(node_started, {{"node", broker.node_id()}, {"roles", config_.process_roles}, {"cluster", broker.cluster_id()}});
+  env_.trace.emit(node_started, {{"node", broker.node_id()},
+                                 {"roles", config_.process_roles},
+                                 {"cluster", broker.cluster_id()}});
 
   const auto certificates = [&] {
     std::vector<monitor::CertificateExpiry> all;
     for (const auto& [listener, context] : broker.tls().contexts()) {
-      if (const std::optional<WallTime> expires = context->expires_at()) all.push_back({listener, *expires});
+      if (const std::optional<WallTime> expires = context->expires_at())
+        all.push_back({listener, *expires});
     }
     return all;
   };
@@ -33,7 +36,10 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop) {
       .write_metrics = [&](monitor::MetricsPage& page) { write_metrics(page, broker); },
       .certificates = certificates,
       .histories =
-          [&] { return monitor::Histories{broker.quorum().nodes_of_other_histories().size(), broker.quorum().is_left_out()}; }};
+          [&] {
+            return monitor::Histories{broker.quorum().nodes_of_other_histories().size(),
+                                      broker.quorum().is_left_out()};
+          }};
 
   Companions parts(env_.tasks);
   parts.start("quorum reporter", [&] { return quorum_.run(broker.quorum()); });
@@ -53,8 +59,12 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
   if (!conflict.empty()) return conflict + ". To do: " + std::string(raft::history_remedy);
   if (!cluster_.has_caught_up()) return "the node has not caught up with the metadata";
   if (!config_.has_broker_role())
-    return quorum::live_leader(broker.quorum().core(), env_.clock.now()) ? "" : "the metadata quorum has no leader";
-  return broker.lifecycle().fenced() || !broker.image().active(broker.node_id()) ? "the broker is fenced" : "";
+    return quorum::live_leader(broker.quorum().core(), env_.clock.now())
+               ? ""
+               : "the metadata quorum has no leader";
+  return broker.lifecycle().fenced() || !broker.image().active(broker.node_id())
+             ? "the broker is fenced"
+             : "";
 }
 
 // A node that replays old metadata would report partitions that other brokers lead by now.

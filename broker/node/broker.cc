@@ -44,7 +44,8 @@ Duration milliseconds(std::int64_t count) { return std::chrono::milliseconds(cou
 
 HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
   const Duration interval = milliseconds(config.broker_heartbeat_interval_ms);
-  return {.interval = interval, .timeout = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
+  return {.interval = interval,
+          .timeout = std::max(interval, milliseconds(config.broker_session_timeout_ms) / 2)};
 }
 
 void set_limits(LogCommons& logs, const BrokerConfig& config) {
@@ -67,28 +68,34 @@ Uuid sample_id(RandomStream& ids) {
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
-    return ApiError(ErrorCode::invalid_config, config_detail::unknown_key(key, topic_config_table().names()).detail);
+    return ApiError(ErrorCode::invalid_config,
+                    config_detail::unknown_key(key, topic_config_table().names()).detail);
   }
   if (scope == metadata::ConfigScope::group) {
     if (group_config_table().find(key) != nullptr) return {};
-    return ApiError(ErrorCode::invalid_config, config_detail::unknown_key(key, group_config_table().names()).detail);
+    return ApiError(ErrorCode::invalid_config,
+                    config_detail::unknown_key(key, group_config_table().names()).detail);
   }
   constexpr std::size_t key_bytes_max = 256;
-  if (key.size() > key_bytes_max) return ApiError(ErrorCode::invalid_request, "the key of a setting is too long");
+  if (key.size() > key_bytes_max)
+    return ApiError(ErrorCode::invalid_request, "the key of a setting is too long");
   const auto* own = broker_config_table().find(usual_key(key));
   if (own != nullptr ? own->is_dynamic : !is_static_kafka_key(key)) return {};
-  return ApiError(ErrorCode::invalid_request, std::string(key) + " cannot be changed while the broker runs");
+  return ApiError(ErrorCode::invalid_request,
+                  std::string(key) + " cannot be changed while the broker runs");
 }
 
 /// Checks that the settings are valid together. `values` holds all settings that the resource would
 /// have.
-Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, const metadata::ConfigValues& values) {
+Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope,
+                       const metadata::ConfigValues& values) {
   if (scope == metadata::ConfigScope::group) {
     const Result<GroupConfig> checked = group_config_of(own, values);
     return checked ? Outcome<>() : ApiError(ErrorCode::invalid_config, checked.error().detail);
   }
 
-  constexpr std::size_t unknown_keys_max = 100;  // Unknown keys are limited because each broker reads them again after each metadata change.
+  // Unknown keys are limited because each broker reads them again after each metadata change.
+  constexpr std::size_t unknown_keys_max = 100;
   const bool of_topic = scope == metadata::ConfigScope::topic;
   TopicConfig topic;
   BrokerConfig broker;
@@ -97,14 +104,19 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
     TRY(check_config_key(scope, key));
     if (!of_topic && !broker_key_has_effect(key).has_value()) {
       if (++unknown_keys <= unknown_keys_max) continue;
-      return ApiError(ErrorCode::invalid_request, "a broker keeps at most 100 settings that it does not know");
+      return ApiError(ErrorCode::invalid_request,
+                      "a broker keeps at most 100 settings that it does not know");
     }
-    const Result<> set = of_topic ? topic_config_table().set(topic, key, value) : set_broker_config(broker, key, value);
-    if (!set) return ApiError(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request, set.error().detail);
+    const Result<> set = of_topic ? topic_config_table().set(topic, key, value)
+                                  : set_broker_config(broker, key, value);
+    if (!set)
+      return ApiError(of_topic ? ErrorCode::invalid_config : ErrorCode::invalid_request,
+                      set.error().detail);
   }
 
   if (topic.min_compaction_lag_ms > topic.max_compaction_lag_ms) {
-    return ApiError(ErrorCode::invalid_config, "min.compaction.lag.ms is greater than max.compaction.lag.ms");
+    return ApiError(ErrorCode::invalid_config,
+                    "min.compaction.lag.ms is greater than max.compaction.lag.ms");
   }
   return {};
 }
@@ -114,7 +126,8 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope, con
 Broker::Broker(Env& env, const BrokerConfig& config)
     : reserve_(env, config.disk_reserve_bytes, milliseconds(config.disk_timeout_ms)),
       disk_(env.disk, reserve_),
-      env_{env.clock, env.network, disk_, env.random, env.tasks, env.trace, env.buggify, env.secrets},
+      env_{env.clock, env.network, disk_,       env.random,
+           env.tasks, env.trace,   env.buggify, env.secrets},
       config_(config),
       further_(env, config_),
       in_force_(config),
@@ -124,9 +137,12 @@ Broker::Broker(Env& env, const BrokerConfig& config)
 
 Broker::~Broker() noexcept(false) = default;
 
-Time Broker::disk_deadline() const { return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms)); }
+Time Broker::disk_deadline() const {
+  return after(env_.clock.now(), milliseconds(config_.disk_timeout_ms));
+}
 
-Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config, const Event& stop,
+Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& config,
+                                             const Event& stop,
                                              const std::vector<FurtherDisk>& further) {
   TRY(config.validate());
   std::unique_ptr<Broker> broker(new Broker(env, config));
@@ -137,7 +153,8 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
   if (config.has_broker_role()) TRY(broker->further_.open(further));
   TRY(broker->open_directory());
   TRY(broker->reserve_.open(broker->log_directories().first().budget, stop));
-  broker->log_directories().first().takes_logs = further.empty() || first_directory_takes_logs(config);
+  broker->log_directories().first().takes_logs =
+      further.empty() || first_directory_takes_logs(config);
   TRY(broker->further_.attach_to(*broker->directory_));
   TRY(broker->join_quorum());
   if (config.has_broker_role()) TRY(broker->open_replicas());
@@ -150,12 +167,15 @@ Result<std::unique_ptr<Broker>> Broker::open(Env& env, const BrokerConfig& confi
 // directory.
 Result<> Broker::open_directory() {
   const Duration disk_timeout = milliseconds(config_.disk_timeout_ms);
-  Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
+  Result<std::unique_ptr<DataDirectory>> directory =
+      DataDirectory::open(env_, config_.node_id, disk_timeout);
   if (!directory && directory.error() == Errc::not_found) {
-    // New metadata would have no topics, and the broker would delete the logs in the other directories.
+    // New metadata would have no topics, and the broker would delete the logs in the other
+    // directories.
     if (config_.is_alone() && further_.any_is_formatted()) {
       return Error(Errc::invalid_argument,
-                   "the first data directory is empty, but another one is formatted: mount or restore the first, or empty all");
+                   "the first data directory is empty, but another one is formatted: mount or "
+                   "restore the first, or empty all");
     }
 
     RandomStream ids = env_.random.stream("storage ids");
@@ -165,24 +185,28 @@ Result<> Broker::open_directory() {
     format.cluster_id = config_.cluster_id;
     if (config_.is_alone()) {
       if (format.cluster_id.empty()) format.cluster_id = to_string(sample_id(ids));
-      format.voters =
-          raft::VoterSet({{.key = replica_key(config_.node_id, format.directory_id), .endpoint = config_.controller_listeners}});
+      format.voters = raft::VoterSet({{.key = replica_key(config_.node_id, format.directory_id),
+                                       .endpoint = config_.controller_listeners}});
     } else if (format.cluster_id.empty()) {
-      return Error(Errc::invalid_argument, "cluster.id: a new data directory must be told which cluster it belongs to");
+      return Error(Errc::invalid_argument,
+                   "cluster.id: a new data directory must be told which cluster it belongs to");
     }
 
     TRY(format_storage(env_, format, disk_timeout));
-    env_.trace.emit(formatted, {{"cluster", format.cluster_id}, {"directory", to_string(format.directory_id)}});
+    env_.trace.emit(
+        formatted, {{"cluster", format.cluster_id}, {"directory", to_string(format.directory_id)}});
     directory = DataDirectory::open(env_, config_.node_id, disk_timeout);
   }
 
   directory_ = TRY(std::move(directory));
   if (!directory_->holds_metadata())
-    return Error(Errc::invalid_argument, "the first data directory has only logs: name the one with the metadata first");
+    return Error(Errc::invalid_argument,
+                 "the first data directory has only logs: name the one with the metadata first");
   log_directories().first().path = data_directories(config_).front();
   if (!config_.cluster_id.empty() && config_.cluster_id != directory_->cluster_id()) {
-    return Error(Errc::invalid_argument,
-                 "the data directory belongs to cluster " + directory_->cluster_id() + ", not to " + config_.cluster_id);
+    return Error(Errc::invalid_argument, "the data directory belongs to cluster " +
+                                             directory_->cluster_id() + ", not to " +
+                                             config_.cluster_id);
   }
 
   TRY(check_cluster_key());
@@ -194,15 +218,18 @@ Result<> Broker::check_cluster_key() const {
   if (!config_.trusts_all_peers()) return {};
   if (!config_.cluster_key && directory_->needs_cluster_key()) {
     return Error(Errc::invalid_argument,
-                 "the data directory has no cluster.key; give it that of another node with `faultline key install`");
+                 "the data directory has no cluster.key; give it that of another node with "
+                 "`faultline key install`");
   }
   if (authorizer_) {
     return Error(Errc::invalid_argument,
-                 "authorizer.class.name: any peer could speak as a node and pass all ACLs, because this node does not require "
-                 "the cluster's key; see `faultline key --help`");
+                 "authorizer.class.name: any peer could speak as a node and pass all ACLs, because "
+                 "this node does not require the cluster's key; see `faultline key --help`");
   }
-  env_.trace.emit(unprotected,
-                  {{"remedy", "any peer can speak as a member until a key is required: see `faultline key --help`"}});
+  env_.trace.emit(
+      unprotected,
+      {{"remedy",
+        "any peer can speak as a member until a key is required: see `faultline key --help`"}});
   return {};
 }
 
@@ -213,11 +240,13 @@ Result<> Broker::join_quorum() {
   node.key = config_.cluster_key;
   node.dial = tls_.dial_to(controller_listener_name(config_));
   node.io_timeout = milliseconds(config_.disk_timeout_ms);
-  node.snapshot_after_bytes = static_cast<std::uint64_t>(config_.metadata_log_max_record_bytes_between_snapshots);
+  node.snapshot_after_bytes =
+      static_cast<std::uint64_t>(config_.metadata_log_max_record_bytes_between_snapshots);
   node.raft.election_timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms);
   node.raft.heartbeat_interval = node.raft.election_timeout / heartbeats_per_timeout;
   node.raft.max_append_bytes = static_cast<std::size_t>(config_.controller_quorum_fetch_max_bytes);
-  node.raft.snapshot_chunk_bytes = std::clamp(node.raft.max_append_bytes, std::size_t{256}, node.raft.snapshot_chunk_bytes);
+  node.raft.snapshot_chunk_bytes =
+      std::clamp(node.raft.max_append_bytes, std::size_t{256}, node.raft.snapshot_chunk_bytes);
   node.notices_departures = config_.own.fast_failover;
   node.raft.votes_only = !config_.has_controller_role();
   for (const auto& [id, endpoint] : TRY(config_.bootstrap_servers())) {
@@ -225,17 +254,21 @@ Result<> Broker::join_quorum() {
     node.raft.bootstrap.push_back(raft::NodeId(id));
   }
 
-  Result<std::unique_ptr<quorum::Node>> opened = quorum::Node::open(env_, std::move(node), metadata_);
+  Result<std::unique_ptr<quorum::Node>> opened =
+      quorum::Node::open(env_, std::move(node), metadata_);
   if (!opened && opened.error() == Errc::not_found) {
-    return Error(Errc::corrupt, "the data directory is formatted, but what its node has voted and its metadata are not there: " +
-                                    opened.error().detail + "; restore it, or start on an empty directory");
+    return Error(Errc::corrupt,
+                 "the data directory is formatted, but what its node has voted and its metadata "
+                 "are not there: " +
+                     opened.error().detail + "; restore it, or start on an empty directory");
   }
   quorum_ = TRY(std::move(opened));
 
   if (config_.has_controller_role()) {
     controller::ControllerConfig controller = controller_config();
     controller.first_users = read_first_users(env_, milliseconds(config_.disk_timeout_ms));
-    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_, std::move(controller), authorizer());
+    service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_,
+                                                            std::move(controller), authorizer());
   }
 
   client::ConnectionConfig connections;
@@ -243,7 +276,8 @@ Result<> Broker::join_quorum() {
   connections.request_timeout = milliseconds(config_.broker_session_timeout_ms);
   connections.setup_timeout = heartbeat_times(config_).timeout;
   connections.history = [this] { return quorum_->introduction(); };
-  channel_ = std::make_unique<control::ControllerChannel>(env_, *quorum_, metadata_, service_.get(), connections);
+  channel_ = std::make_unique<control::ControllerChannel>(env_, *quorum_, metadata_, service_.get(),
+                                                          connections);
   return {};
 }
 
@@ -254,11 +288,13 @@ controller::ControllerConfig Broker::controller_config() const {
   // A broker's session must survive any pause that is shorter than the setting. The pause may begin
   // just before a heartbeat is due, and the heartbeat then still needs time to arrive.
   config.session_timeout = milliseconds(config_.broker_session_timeout_ms);
-  if (config_.own.fast_failover) config.session_timeout += heartbeat_times(config_).interval * 3 / 2;
+  if (config_.own.fast_failover)
+    config.session_timeout += heartbeat_times(config_).interval * 3 / 2;
   config.fast_failover = config_.own.fast_failover;
   config.eligible_leaders = config_.own.eligible_leaders;
   config.compares_logs = config_.own.compares_logs;
-  config.leader_balance_interval = std::chrono::seconds(config_.leader_imbalance_check_interval_seconds);
+  config.leader_balance_interval =
+      std::chrono::seconds(config_.leader_imbalance_check_interval_seconds);
   config.leader_balance = config_.auto_leader_rebalance_enable;
 
   config.default_partitions = config_.num_partitions;
@@ -289,7 +325,8 @@ Result<> Broker::open_replicas() {
   replicas.disk_timeout = milliseconds(config_.disk_timeout_ms);
   replicas.lag_time_max = milliseconds(config_.replica_lag_time_max_ms);
   replicas.fetch_wait_max = milliseconds(config_.replica_fetch_wait_max_ms);
-  if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;  // This matches Kafka's replica.fetch.backoff.ms.
+  // This matches Kafka's replica.fetch.backoff.ms.
+  if (!config_.own.fast_failover) replicas.fetch_backoff = 1s;
   replicas.awaits_first_batches = config_.own.defers_after_refusal;
   replicas.fetch_bytes_max = config_.replica_fetch_response_max_bytes;
   replicas.follower_bytes_per_second = config_.follower_replication_throttled_rate;
@@ -303,31 +340,36 @@ Result<> Broker::open_replicas() {
   };
 
   Peers peers;
-  peers.fetch = [this](metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
-    return peers_->fetch(broker, request, deadline);
-  };
-  peers.read = [this](metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
-    return peers_->read(broker, request, deadline);
-  };
-  if (config_.own.fast_failover) peers.interrupt_fetch = [this](metadata::BrokerId broker) { peers_->interrupt_fetch(broker); };
-  peers.alter_partition = [this](const protocol::AlterPartitionRequest& request, Time deadline, bool& repeated) {
+  peers.fetch = [this](metadata::BrokerId broker, const protocol::FetchRequest& request,
+                       Time deadline) { return peers_->fetch(broker, request, deadline); };
+  peers.read = [this](metadata::BrokerId broker, const protocol::FetchRequest& request,
+                      Time deadline) { return peers_->read(broker, request, deadline); };
+  if (config_.own.fast_failover)
+    peers.interrupt_fetch = [this](metadata::BrokerId broker) { peers_->interrupt_fetch(broker); };
+  peers.alter_partition = [this](const protocol::AlterPartitionRequest& request, Time deadline,
+                                 bool& repeated) {
     return channel_->call(request, deadline, &repeated);
   };
 
   replicas_ = TRY(Replicas::open(env_, directory_->partitions(), replicas, std::move(peers)));
-  producer_ids_ = std::make_unique<ProducerIds>([this](Time deadline) -> Outcome<ProducerIds::Block> {
-    protocol::AllocateProducerIdsRequest request;
-    request.broker_id = config_.node_id;
-    request.broker_epoch = lifecycle_->epoch();
-    const Result<protocol::AllocateProducerIdsResponse> response = channel_->call(request, deadline);
-    if (!response) return ApiError(ErrorCode::coordinator_load_in_progress, to_string(response.error()));
-    if (response->error_code != ErrorCode::none) return ApiError(ErrorCode::coordinator_load_in_progress);
-    return ProducerIds::Block{response->producer_id_start, response->producer_id_len};
-  });
+  producer_ids_ =
+      std::make_unique<ProducerIds>([this](Time deadline) -> Outcome<ProducerIds::Block> {
+        protocol::AllocateProducerIdsRequest request;
+        request.broker_id = config_.node_id;
+        request.broker_epoch = lifecycle_->epoch();
+        const Result<protocol::AllocateProducerIdsResponse> response =
+            channel_->call(request, deadline);
+        if (!response)
+          return ApiError(ErrorCode::coordinator_load_in_progress, to_string(response.error()));
+        if (response->error_code != ErrorCode::none)
+          return ApiError(ErrorCode::coordinator_load_in_progress);
+        return ProducerIds::Block{response->producer_id_start, response->producer_id_len};
+      });
 
   groups_ = std::make_unique<coordinator::GroupCoordinator>(coordinator_host(), config_);
   open_transactions();
-  lifecycle_ = std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
+  lifecycle_ =
+      std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
   replicas_->on_failure([this] { lifecycle_->report_failure(); });
   return {};
@@ -340,8 +382,11 @@ coordinator::CoordinatorHost Broker::coordinator_host() {
 void Broker::open_transactions() {
   coordinator::TransactionHost host{
       coordinator_host(),
-      [this](coordinator::Route route, Time deadline) { return peers_->lane(route.broker, route.lane, deadline); },
-      [this] { return new_producer_id(); }, [this](std::int32_t index) { return groups_->shards().of_partition(index); }};
+      [this](coordinator::Route route, Time deadline) {
+        return peers_->lane(route.broker, route.lane, deadline);
+      },
+      [this] { return new_producer_id(); },
+      [this](std::int32_t index) { return groups_->shards().of_partition(index); }};
   transactions_ = std::make_unique<coordinator::TransactionCoordinator>(std::move(host), config_);
 }
 
@@ -368,13 +413,16 @@ BrokerIdentity Broker::identity() {
 BrokerReports Broker::reports() {
   const auto add_losses = [this](protocol::BrokerRegistrationRequest& request) {
     const Replicas::Losses& losses = replicas_->begin_registration();
-    for (const TopicIdPartition& log : losses.damaged) request.damaged.push_back({log.topic_id, log.partition});
-    for (const TopicIdPartition& log : losses.torn) request.torn.push_back({log.topic_id, log.partition});
+    for (const TopicIdPartition& log : losses.damaged)
+      request.damaged.push_back({log.topic_id, log.partition});
+    for (const TopicIdPartition& log : losses.torn)
+      request.torn.push_back({log.topic_id, log.partition});
     request.all_torn = losses.all_torn;
   };
   return {.applied = [this] { return replicas_->applied(); },
           .disk_failure = [this] { return replicas_->disk_failure(); },
-          .log_state = [this](const TopicIdPartition& partition) { return replicas_->log_state(partition); },
+          .log_state =
+              [this](const TopicIdPartition& partition) { return replicas_->log_state(partition); },
           .add_losses = add_losses,
           .must_register = [this] { return replicas_->must_register(); }};
 }
@@ -383,9 +431,11 @@ BrokerReports Broker::reports() {
 /// broker epoch.
 void Broker::follow_metadata() {
   in_force_ = effective_broker_config(config_, metadata_.image());
-  if (config_.trusts_all_peers()) {  // Nodes without a key count as clients, so lower limits could lock them out permanently.
+  // Nodes without a key count as clients, so lower limits could lock them out permanently.
+  if (config_.trusts_all_peers()) {
     in_force_.max_connections = std::max(in_force_.max_connections, config_.max_connections);
-    in_force_.max_connections_per_ip = std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
+    in_force_.max_connections_per_ip =
+        std::max(in_force_.max_connections_per_ip, config_.max_connections_per_ip);
   }
   replicas_->follower_throttle().set_rate(in_force_.follower_replication_throttled_rate);
   replicas_->leader_throttle().set_rate(in_force_.leader_replication_throttled_rate);
@@ -398,18 +448,22 @@ Result<> Broker::run() {
   parts.start("quorum", [this] { return quorum_->run(); });
   if (reserve_.is_kept()) parts.start("disk reserve", [this] { return reserve_.run(); });
   if (tls_.is_used()) parts.start("certificates", [this] { return tls_.run(); });
-  if (log_directories().all().size() > 1) parts.start("directories", [this] { return further_.run(log_directories()); });
+  if (log_directories().all().size() > 1)
+    parts.start("directories", [this] { return further_.run(log_directories()); });
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
 
   if (replicas_ != nullptr) {
     metadata_.on_change([this] { follow_metadata(); });
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
-    parts.start("lifecycle",
-                [this] { return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); }); });
+    parts.start("lifecycle", [this] {
+      return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); });
+    });
     parts.start("groups", [this] { return groups_->run(); });
     parts.start("transactions", [this] { return transactions_->run(); });
     parts.start("maintenance", [this] { return maintain(); });
-    parts.start("cleaner", [this] { return Cleaner(env_, in_force_, [this] { return maintained_partitions(); }).run(); });
+    parts.start("cleaner", [this] {
+      return Cleaner(env_, in_force_, [this] { return maintained_partitions(); }).run();
+    });
     parts.start("history", [this] { return resign_when_left_out(); });
   }
 
@@ -438,7 +492,9 @@ Result<> Broker::wait_ready(Time deadline) {
 
 Result<> Broker::wait_caught_up(Time deadline) { return lifecycle_->wait_caught_up(deadline); }
 
-Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) { return replicas_->wait_applied(applied, deadline); }
+Result<> Broker::wait_metadata(std::int64_t applied, Time deadline) {
+  return replicas_->wait_applied(applied, deadline);
+}
 
 void Broker::leave(Duration timeout) {
   if (quorum_->is_left_out()) return resign();
@@ -467,7 +523,8 @@ bool Broker::others_leave() const {
 // and without this wait no majority would be left to commit it for the last brokers.
 void Broker::wait_for_others() {
   if (!others_leave()) return;
-  static_cast<void>(metadata_.wait_until([this] { return !others_leave(); }, after(env_.clock.now(), leaving_brokers_timeout)));
+  static_cast<void>(metadata_.wait_until([this] { return !others_leave(); },
+                                         after(env_.clock.now(), leaving_brokers_timeout)));
   // The responses to the other brokers may still be on their way.
   static_cast<void>(sleep_until(after(env_.clock.now(), last_words)));
 }
@@ -480,7 +537,9 @@ void Broker::hand_over_quorum() {
   for (const auto& [id, broker] : metadata_.image().brokers()) {
     if (!broker.active()) leaving.insert(raft::NodeId(id));
   }
-  if (quorum_->transfer_leadership(std::nullopt, std::move(leaving)).rejection != raft::Rejection::none) return;
+  if (quorum_->transfer_leadership(std::nullopt, std::move(leaving)).rejection !=
+      raft::Rejection::none)
+    return;
   const auto has_successor = [&core = quorum_->core()] { return core.leader() && !core.leads(); };
   const Duration timeout = milliseconds(config_.controller_quorum_fetch_timeout_ms) / 2;
   static_cast<void>(metadata_.wait_until(has_successor, after(env_.clock.now(), timeout)));
@@ -505,7 +564,8 @@ Result<> Broker::maintain() {
       const Result<> tidied = partition->tidy(milliseconds(in_force_.producer_id_expiration_ms));
       if (tidied) continue;
       if (tidied.error() == Errc::cancelled) return tidied;
-      env_.trace.emit(retention_failed, {{"log", partition->name()}, {"error", to_string(tidied.error().code)}});
+      env_.trace.emit(retention_failed,
+                      {{"log", partition->name()}, {"error", to_string(tidied.error().code)}});
     }
   }
 }
@@ -515,7 +575,8 @@ Result<> Broker::close() {
   TRY(replicas_->close());
   // The logs of a failed directory were not synced, and the controller may not know about the
   // failure yet.
-  if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0) return {};
+  if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0)
+    return {};
   return note_clean_shutdown(env_.disk, lifecycle_->epoch(), disk_deadline());
 }
 

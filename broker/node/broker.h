@@ -1,5 +1,5 @@
-// Broker: one process of a cluster without its sockets: its part in the metadata quorum, its replicas and, if it has that role,
-// its controller. broker/server puts it on the network.
+// Broker: one process of a cluster without its sockets: its part in the metadata quorum, its
+// replicas and, if it has that role, its controller. broker/server puts it on the network.
 //
 //   quorum::Node       this process in the quorum, as voter or observer
 //   MetadataLog        the cluster's metadata, as the quorum has committed them
@@ -48,35 +48,44 @@ class Broker {
  public:
   ~Broker() noexcept(false);
 
-  /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never formatted is formatted: as the
-  /// only voter of a cluster of its own, or as a newcomer to the cluster that the configuration names.
+  /// Takes the data directory, recovers its logs and joins the quorum. A directory that was never
+  /// formatted is formatted: as the only voter of a cluster of its own, or as a newcomer to the
+  /// cluster that the configuration names.
   /// If the disk is full and the reserve is used up, it waits for space until `stop` is set.
-  /// The disk of `env` is the first of the data directories, and `further` has the others (data_directories()).
-  /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the configuration), cancelled.
-  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config, const Event& stop,
+  /// The disk of `env` is the first of the data directories, and `further` has the others
+  /// (data_directories()).
+  /// Errors: locked (another broker runs on it), corrupt, io_error, no_space, invalid_argument (the
+  /// configuration), cancelled.
+  static Result<std::unique_ptr<Broker>> open(Env& env, const BrokerConfig& config,
+                                              const Event& stop,
                                               const std::vector<FurtherDisk>& further);
 
-  /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks the controller.
+  /// Works until it is cancelled or fails: registers, sends heartbeats, follows the metadata, ticks
+  /// the controller.
   /// Errors: disk or protocol errors of the quorum; cancelled.
   Result<> run();
   /// Suspends until clients can be served: this broker is registered and unfenced, and has applied
   /// the metadata up to that point. A process without the broker role is ready at once. Errors:
   /// timed_out, cancelled; invalid_argument (the cluster refuses this broker).
   Result<> wait_ready(Time deadline);
-  /// Suspends until image() has all that was committed when this process began. Requires: the role of a broker.
+  /// Suspends until image() has all that was committed when this process began. Requires: the role
+  /// of a broker.
   /// Errors: timed_out, cancelled.
   Result<> wait_caught_up(Time deadline);
-  /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the role of a broker.
+  /// Suspends until this broker has carried out the first `applied` metadata records. Requires: the
+  /// role of a broker.
   /// Errors: timed_out, cancelled.
   Result<> wait_metadata(std::int64_t applied, Time deadline);
-  /// Gives its leaderships to other brokers, if they can take them, and waits at most `timeout` for that. After that it leads
-  /// nothing any more. A voter stays a little longer for other brokers that are leaving too, and need a majority for it. The
-  /// leader of the quorum hands that role over last. Suspends.
+  /// Gives its leaderships to other brokers, if they can take them, and waits at most `timeout` for
+  /// that. After that it leads nothing any more. A voter stays a little longer for other brokers
+  /// that are leaving too, and need a majority for it. The leader of the quorum hands that role
+  /// over last. Suspends.
   void leave(Duration timeout);
   /// Ends all roles, so that waiting requests get a response. Call it when the broker's run() has
   /// ended by itself. Suspends.
   void resign();
-  /// Syncs and closes every log, so that the next start need not scan them. Errors: io_error; the next start recovers then.
+  /// Syncs and closes every log, so that the next start need not scan them. Errors: io_error; the
+  /// next start recovers then.
   Result<> close();
 
   const BrokerConfig& config() const { return config_; }
@@ -90,7 +99,8 @@ class Broker {
   /// Call it when a listener is bound. If the system chose the port, that port must be advertised
   /// to clients.
   void bound_to(std::size_t listener, const Endpoint& local) {
-    if (listeners_[listener].advertised.port == 0) listeners_[listener].advertised.port = local.port;
+    if (listeners_[listener].advertised.port == 0)
+      listeners_[listener].advertised.port = local.port;
   }
   ListenerTls& tls() { return tls_; }
   /// Returns nullptr if authorizer.class.name is not set.
@@ -165,9 +175,12 @@ class Broker {
   std::unique_ptr<control::ControllerService> service_;
   std::unique_ptr<control::ControllerChannel> channel_;
   std::unique_ptr<PeerConnections> peers_;
-  std::unique_ptr<Lifecycle> lifecycle_;  // This member is declared before the members that call it.
+  /// This member is declared before the members that call it.
+  std::unique_ptr<Lifecycle> lifecycle_;
   std::unique_ptr<Replicas> replicas_;
-  Mutex resigning_;  // This mutex ensures that only one fiber waits for the replicas. A broker may be stopped at the same time as it is excluded from the cluster.
+  /// This mutex ensures that only one fiber waits for the replicas. A broker may be stopped at the
+  /// same time as it is excluded from the cluster.
+  Mutex resigning_;
   std::unique_ptr<ProducerIds> producer_ids_;
   std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;

@@ -14,7 +14,8 @@ constexpr std::size_t file_bytes_max = 4096;
 
 metadata::BrokerEpoch epoch_in(Bytes bytes) {
   const Result<codec::CheckpointLines> lines = codec::open_checkpoint(bytes);
-  const bool right = lines && lines->size() == 1 && (*lines)[0].key == key && (*lines)[0].numbers.size() == 1;
+  const bool right =
+      lines && lines->size() == 1 && (*lines)[0].key == key && (*lines)[0].numbers.size() == 1;
   return right ? (*lines)[0].numbers[0] : metadata::no_broker_epoch;
 }
 

@@ -1,8 +1,9 @@
-// The file that a broker writes at the end of an orderly shutdown, when everything is on the disk. It holds the broker epoch. At
-// the next registration it proves that the logs lack nothing, not even records that were acknowledged before their sync
-// (KIP-966).
+// The file that a broker writes at the end of an orderly shutdown, when everything is on the disk.
+// It holds the broker epoch. At the next registration it proves that the logs lack nothing, not
+// even records that were acknowledged before their sync (KIP-966).
 //
-//   clean-shutdown    "broker-epoch N" in the form of the log's checkpoints: docs/internals/formats/checkpoint.md
+//   clean-shutdown    "broker-epoch N" in the form of the log's checkpoints:
+//                     docs/internals/formats/checkpoint.md
 #pragma once
 
 #include "base/result.h"

@@ -16,7 +16,9 @@ constexpr TracePoint meta_restored{"node.identity_restored", TraceLevel::warning
 
 constexpr std::size_t meta_bytes_max = 64 * 1024;
 
-Error bad_meta(const std::string& what) { return Error(Errc::corrupt, std::string(meta_file) + ": " + what); }
+Error bad_meta(const std::string& what) {
+  return Error(Errc::corrupt, std::string(meta_file) + ": " + what);
+}
 
 // The sealed copy prefixes each line of the file with a key, and adds a checksum.
 Slice seal_meta(std::string_view text) {
@@ -31,7 +33,8 @@ Slice seal_meta(std::string_view text) {
 
 Result<Slice> unseal_meta(const Slice& copy) {
   std::string text;
-  for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(copy))) text += line.value + "\n";
+  for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(copy)))
+    text += line.value + "\n";
   return Slice::copy_of(text);
 }
 
@@ -40,7 +43,9 @@ Result<Slice> unseal_meta(const Slice& copy) {
 DataDirectory::DataDirectory(Env& env, Duration disk_timeout, std::unique_ptr<DirectoryLock> lock)
     : lock_(std::move(lock)), partitions_(env, disk_timeout) {}
 
-Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout) {
+Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env,
+                                                           std::optional<std::int32_t> node_id,
+                                                           Duration disk_timeout) {
   std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
   std::unique_ptr<DataDirectory> directory(new DataDirectory(env, disk_timeout, std::move(lock)));
   TRY(directory->load_identity(env, node_id, disk_timeout));
@@ -49,7 +54,8 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(Env& env, std::option
 
 // meta.properties uses Kafka's format, which has no checksum. So the sealed copy is preferred if it
 // is intact. A failure to rewrite either file does not prevent the node from starting.
-Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout) {
+Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node_id,
+                                      Duration disk_timeout) {
   const auto read = [&](std::string_view name) {
     return read_with_retries(env.disk, env.clock, name, meta_bytes_max, disk_timeout);
   };
@@ -74,8 +80,8 @@ Result<> DataDirectory::load_identity(Env& env, std::optional<std::int32_t> node
 
 Result<> DataDirectory::parse_identity(const Slice& bytes, std::optional<std::int32_t> node_id) {
   std::map<std::string, std::string> values;
-  const Result<> parsed =
-      parse_properties(meta_file, as_text(bytes), [&](std::string_view key, std::string_view value) -> Result<> {
+  const Result<> parsed = parse_properties(
+      meta_file, as_text(bytes), [&](std::string_view key, std::string_view value) -> Result<> {
         values[std::string(key)] = std::string(value);
         return {};
       });
@@ -83,11 +89,12 @@ Result<> DataDirectory::parse_identity(const Slice& bytes, std::optional<std::in
 
   if (values["version"] != "1") return bad_meta("expected version=1");
   if (node_id && values["node.id"] != std::to_string(*node_id)) {
-    return Error(Errc::invalid_argument,
-                 "the data directory belongs to node " + values["node.id"] + ", this is node " + std::to_string(*node_id));
+    return Error(Errc::invalid_argument, "the data directory belongs to node " + values["node.id"] +
+                                             ", this is node " + std::to_string(*node_id));
   }
 
-  const Result<std::int64_t> number = config_detail::parse_integer("node.id", values["node.id"], 0, INT32_MAX);
+  const Result<std::int64_t> number =
+      config_detail::parse_integer("node.id", values["node.id"], 0, INT32_MAX);
   if (!number) return bad_meta(number.error().detail);
   node_id_ = static_cast<std::int32_t>(*number);
   const Result<Uuid> id = parse_uuid(values["directory.id"]);

@@ -22,9 +22,11 @@ namespace faultline {
 class DataDirectory {
  public:
   /// Locks and opens the directory.
-  /// Errors: not_found (it was never formatted), locked (another process runs on it), invalid_argument (it belongs to another
-  /// node id, if one is given), corrupt, io_error, cancelled.
-  static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::optional<std::int32_t> node_id, Duration disk_timeout);
+  /// Errors: not_found (it was never formatted), locked (another process runs on it),
+  /// invalid_argument (it belongs to another node id, if one is given), corrupt, io_error,
+  /// cancelled.
+  static Result<std::unique_ptr<DataDirectory>> open(Env& env, std::optional<std::int32_t> node_id,
+                                                     Duration disk_timeout);
 
   const std::string& cluster_id() const { return cluster_id_; }
   std::int32_t node_id() const { return node_id_; }

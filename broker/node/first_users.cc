@@ -21,17 +21,22 @@ constexpr TracePoint first_users_damaged{"node.first_users_damaged", TraceLevel:
 constexpr std::string_view first_users_file = "bootstrap.users";
 constexpr std::size_t first_users_bytes_max = 1 << 20;
 
-Error bad_user(std::string_view why) { return Error(Errc::invalid_argument, "--add-scram: " + std::string(why)); }
+Error bad_user(std::string_view why) {
+  return Error(Errc::invalid_argument, "--add-scram: " + std::string(why));
+}
 
 Result<std::map<std::string_view, std::string_view>> fields_of_user(std::string_view list) {
   std::map<std::string_view, std::string_view> fields;
   for (const std::string_view item : list_items(list)) {
     const std::string_view name = item.substr(0, item.find('='));
-    const bool is_known =
-        name == "name" || name == "password" || name == "iterations" || name == "salt" || name == "saltedpassword";
-    if (!is_known || name == item) return bad_user("expected name=, password=, iterations=, salt= or saltedpassword=");
+    const bool is_known = name == "name" || name == "password" || name == "iterations" ||
+                          name == "salt" || name == "saltedpassword";
+    if (!is_known || name == item)
+      return bad_user("expected name=, password=, iterations=, salt= or saltedpassword=");
     const std::string_view value = item.substr(name.size() + 1);
-    fields[name] = value.size() >= 2 && value.front() == '"' && value.back() == '"' ? value.substr(1, value.size() - 2) : value;
+    fields[name] = value.size() >= 2 && value.front() == '"' && value.back() == '"'
+                       ? value.substr(1, value.size() - 2)
+                       : value;
   }
   return fields;
 }
@@ -39,7 +44,8 @@ Result<std::map<std::string_view, std::string_view>> fields_of_user(std::string_
 Result<std::vector<metadata::ScramRecord>> decode_users(const Slice& file) {
   std::vector<metadata::ScramRecord> users;
   for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(file))) {
-    for (const metadata::Record& record : TRY(metadata::decode(Slice::copy_of(sasl::from_base64(line.value).value_or(""))))) {
+    for (const metadata::Record& record :
+         TRY(metadata::decode(Slice::copy_of(sasl::from_base64(line.value).value_or(""))))) {
       if (const auto* user = std::get_if<metadata::ScramRecord>(&record)) users.push_back(*user);
     }
   }
@@ -52,45 +58,53 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
   const std::size_t list_at = text.find("=[");
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(text.substr(0, list_at));
   if (!mechanism || !is_scram(*mechanism) || !text.ends_with(']'))
-    return bad_user("expected SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same with SCRAM-SHA-512");
+    return bad_user(
+        "expected SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same with SCRAM-SHA-512");
 
   auto fields = TRY(fields_of_user(text.substr(list_at + 2, text.size() - list_at - 3)));
   const std::int32_t iterations =
-      fields.contains("iterations") ? integer_value<std::int32_t>(fields["iterations"]).value_or(0) : sasl::iterations_min;
+      fields.contains("iterations") ? integer_value<std::int32_t>(fields["iterations"]).value_or(0)
+                                    : sasl::iterations_min;
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   secrets.fill(random);
-  const std::string salt =
-      fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("") : sasl::printable_nonce(random);
+  const std::string salt = fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("")
+                                                   : sasl::printable_nonce(random);
 
   if (fields["password"].empty() == (fields["saltedpassword"].empty() || !fields.contains("salt")))
     return bad_user("expected either a password, or a salt and a salted password");
-  const std::string salted = fields["password"].empty()
-                                 ? sasl::from_base64(fields["saltedpassword"]).value_or("")
-                                 : salt_password(*mechanism, fields["password"], salt,
-                                                 std::clamp(iterations, sasl::iterations_min, sasl::iterations_max));
+  const std::string salted =
+      fields["password"].empty()
+          ? sasl::from_base64(fields["saltedpassword"]).value_or("")
+          : salt_password(*mechanism, fields["password"], salt,
+                          std::clamp(iterations, sasl::iterations_min, sasl::iterations_max));
 
-  const Outcome<metadata::ScramRecord> record = controller::record_of({.user = std::string(fields["name"]),
-                                                                       .mechanism = static_cast<std::int8_t>(*mechanism),
-                                                                       .iterations = iterations,
-                                                                       .salt = Blob(salt.begin(), salt.end()),
-                                                                       .salted_password = Blob(salted.begin(), salted.end())});
+  const Outcome<metadata::ScramRecord> record =
+      controller::record_of({.user = std::string(fields["name"]),
+                             .mechanism = static_cast<std::int8_t>(*mechanism),
+                             .iterations = iterations,
+                             .salt = Blob(salt.begin(), salt.end()),
+                             .salted_password = Blob(salted.begin(), salted.end())});
   if (!record) return bad_user(record.error().message);
   return *record;
 }
 
-Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users, Time deadline) {
+Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users,
+                           Time deadline) {
   if (users.empty()) return {};
   const Slice records = metadata::encode(std::vector<metadata::Record>(users.begin(), users.end()));
-  return replace_file(disk, first_users_file, codec::seal_checkpoint("records " + sasl::to_base64(as_text(records)) + "\n"),
+  return replace_file(disk, first_users_file,
+                      codec::seal_checkpoint("records " + sasl::to_base64(as_text(records)) + "\n"),
                       deadline);
 }
 
 std::vector<metadata::ScramRecord> read_first_users(Env& env, Duration disk_timeout) {
-  const Result<Slice> file = read_with_retries(env.disk, env.clock, first_users_file, first_users_bytes_max, disk_timeout);
+  const Result<Slice> file =
+      read_with_retries(env.disk, env.clock, first_users_file, first_users_bytes_max, disk_timeout);
   if (!file && (file.error() == Errc::not_found || !content_is_lost(file.error()))) return {};
   Result<std::vector<metadata::ScramRecord>> users = file ? decode_users(*file) : file.error();
   if (users) return *std::move(users);
-  env.trace.emit(first_users_damaged, {{"file", first_users_file}, {"error", to_string(users.error())}});
+  env.trace.emit(first_users_damaged,
+                 {{"file", first_users_file}, {"error", to_string(users.error())}});
   return {};
 }
 

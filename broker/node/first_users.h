@@ -17,7 +17,8 @@ namespace faultline {
 Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& secrets);
 
 /// Writes the users and makes them durable. Suspends. Errors: any disk error.
-Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users, Time deadline);
+Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users,
+                           Time deadline);
 /// Returns no users if the file is missing. A damaged file is logged and treated as missing.
 /// Suspends.
 std::vector<metadata::ScramRecord> read_first_users(Env& env, Duration disk_timeout);

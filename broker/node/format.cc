@@ -17,7 +17,8 @@ raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory) {
 Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_timeout) {
   const auto deadline = [&] { return after(env.clock.now(), disk_timeout); };
   if (format.cluster_id.empty() || format.directory_id.is_zero())
-    return Error(Errc::invalid_argument, "a data directory needs a cluster id and an id of its own");
+    return Error(Errc::invalid_argument,
+                 "a data directory needs a cluster id and an id of its own");
   const Result<Slice> present = read_whole(env.disk, meta_file, 0, deadline());
   if (present || present.error() == Errc::too_large)
     return Error(Errc::already_exists, "the data directory is formatted already");
@@ -32,26 +33,32 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
     TRY(write_first_users(env.disk, format.first_users, deadline()));
   }
   // This file is written last, because a directory without it counts as new.
-  const std::string text = "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" + format.cluster_id +
-                           "\nnode.id=" + std::to_string(format.node_id) + "\ndirectory.id=" + to_string(format.directory_id) +
-                           (format.holds_metadata ? "\nneeds.cluster.key=true\n" : "\nholds.metadata=false\n");
+  const std::string text =
+      "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" +
+      format.cluster_id + "\nnode.id=" + std::to_string(format.node_id) +
+      "\ndirectory.id=" + to_string(format.directory_id) +
+      (format.holds_metadata ? "\nneeds.cluster.key=true\n" : "\nholds.metadata=false\n");
   return replace_file(env.disk, meta_file, Slice::copy_of(text), deadline());
 }
 
 Result<raft::Voter> parse_voter(std::string_view text) {
   const auto wrong = [&] {
-    return Error(Errc::invalid_argument, "expected ID@HOST:PORT:DIRECTORY-ID, got '" + std::string(text) + "'");
+    return Error(Errc::invalid_argument,
+                 "expected ID@HOST:PORT:DIRECTORY-ID, got '" + std::string(text) + "'");
   };
   const std::size_t at = text.find('@');
   const std::size_t colon = text.rfind(':');
   if (at == std::string_view::npos || colon == std::string_view::npos || colon < at) return wrong();
-  const Result<std::int64_t> id = config_detail::parse_integer("node id", text.substr(0, at), 0, INT32_MAX);
+  const Result<std::int64_t> id =
+      config_detail::parse_integer("node id", text.substr(0, at), 0, INT32_MAX);
   const Result<Endpoint> endpoint = parse_endpoint(text.substr(at + 1, colon - at - 1));
   const Result<Uuid> directory = parse_uuid(text.substr(colon + 1));
   if (id && endpoint && !directory)
-    return Error(Errc::invalid_argument, wrong().detail + ": a directory id is 16 bytes as 22 letters of URL-safe base64");
+    return Error(Errc::invalid_argument,
+                 wrong().detail + ": a directory id is 16 bytes as 22 letters of URL-safe base64");
   if (!id || !endpoint || !directory || directory->is_zero()) return wrong();
-  return raft::Voter{.key = replica_key(static_cast<std::int32_t>(*id), *directory), .endpoint = to_string(*endpoint)};
+  return raft::Voter{.key = replica_key(static_cast<std::int32_t>(*id), *directory),
+                     .endpoint = to_string(*endpoint)};
 }
 
 Result<raft::VoterSet> parse_voters(std::string_view text) {
@@ -61,7 +68,8 @@ Result<raft::VoterSet> parse_voters(std::string_view text) {
     raft::Voter voter = TRY(parse_voter(text.substr(begin, end - begin)));
     const auto same = [&](const raft::Voter& other) { return other.key.node == voter.key.node; };
     if (std::ranges::any_of(voters, same)) {
-      return Error(Errc::invalid_argument, "node " + std::to_string(voter.key.node.value()) + " is named twice");
+      return Error(Errc::invalid_argument,
+                   "node " + std::to_string(voter.key.node.value()) + " is named twice");
     }
     voters.push_back(std::move(voter));
     begin = end + 1;

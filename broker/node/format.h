@@ -25,9 +25,13 @@ struct StorageFormat {
   std::int32_t node_id = 0;
   std::string cluster_id;
   Uuid directory_id;
-  raft::VoterSet voters;  // The initial voters of a new cluster, which must be the same on every voter. The set is empty for a node that joins a cluster as an observer.
-  std::vector<metadata::ScramRecord> first_users = {};  // The initial users, which must be the same on every initial voter.
-  bool holds_metadata = true;  // This is false for a broker's additional directories, which hold only logs.
+  /// The initial voters of a new cluster, which must be the same on every voter. The set is empty
+  /// for a node that joins a cluster as an observer.
+  raft::VoterSet voters;
+  /// The initial users, which must be the same on every initial voter.
+  std::vector<metadata::ScramRecord> first_users = {};
+  /// This is false for a broker's additional directories, which hold only logs.
+  bool holds_metadata = true;
 };
 
 /// Formats the directory durably. After a crash during the call, the directory counts as never

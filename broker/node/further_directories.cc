@@ -40,11 +40,15 @@ struct FurtherDirectories::Further {
   Error failure;  // The reason why `identity` is null.
   LogDirectory* attached = nullptr;
 
-  bool is_empty() const { return volume != nullptr && identity == nullptr && failure == Errc::not_found; }
+  bool is_empty() const {
+    return volume != nullptr && identity == nullptr && failure == Errc::not_found;
+  }
 };
 
 FurtherDirectories::FurtherDirectories(Env& env, const BrokerConfig& config)
-    : env_(env), config_(config), disk_timeout_(std::chrono::milliseconds(config.disk_timeout_ms)) {}
+    : env_(env),
+      config_(config),
+      disk_timeout_(std::chrono::milliseconds(config.disk_timeout_ms)) {}
 
 FurtherDirectories::~FurtherDirectories() = default;
 
@@ -56,23 +60,27 @@ Result<> FurtherDirectories::open(const std::vector<FurtherDisk>& disks) {
       one.failure = given.disk.error();
       continue;
     }
-    one.volume = std::make_unique<Volume>(env_, **given.disk, config_.disk_reserve_bytes, disk_timeout_);
+    one.volume =
+        std::make_unique<Volume>(env_, **given.disk, config_.disk_reserve_bytes, disk_timeout_);
     TRY(identify(one));
   }
   return {};
 }
 
 Result<> FurtherDirectories::identify(Further& one) {
-  Result<std::unique_ptr<DataDirectory>> opened = DataDirectory::open(one.volume->env, config_.node_id, disk_timeout_);
+  Result<std::unique_ptr<DataDirectory>> opened =
+      DataDirectory::open(one.volume->env, config_.node_id, disk_timeout_);
   if (!opened) {
     one.failure = opened.error();
     const bool is_mistake = one.failure == Errc::locked || one.failure == Errc::invalid_argument;
-    if (is_mistake || one.failure == Errc::cancelled) return Error(one.failure.code, one.path + ": " + one.failure.detail);
+    if (is_mistake || one.failure == Errc::cancelled)
+      return Error(one.failure.code, one.path + ": " + one.failure.detail);
     return {};
   }
   one.identity = std::move(*opened);
   if (!one.identity->holds_metadata()) return {};
-  return Error(Errc::invalid_argument, one.path + " holds the metadata: name it first, or in metadata.log.dir");
+  return Error(Errc::invalid_argument,
+               one.path + " holds the metadata: name it first, or in metadata.log.dir");
 }
 
 bool FurtherDirectories::any_is_formatted() const {
@@ -92,7 +100,8 @@ Result<> FurtherDirectories::format(Further& one, const std::string& cluster_id)
     one.failure = done.error();
     return one.failure == Errc::cancelled ? done : Result<>();
   }
-  env_.trace.emit(directory_formatted, {{"path", one.path}, {"directory", to_string(wanted.directory_id)}});
+  env_.trace.emit(directory_formatted,
+                  {{"path", one.path}, {"directory", to_string(wanted.directory_id)}});
   return identify(one);
 }
 
@@ -101,21 +110,26 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
   for (const auto& one : all_) {
     const Uuid id = one->identity == nullptr ? Uuid() : one->identity->directory_id();
     if (one->identity != nullptr && one->identity->cluster_id() != first.cluster_id()) {
-      return Error(Errc::invalid_argument,
-                   one->path + " belongs to cluster " + one->identity->cluster_id() + ", not to " + first.cluster_id());
+      return Error(Errc::invalid_argument, one->path + " belongs to cluster " +
+                                               one->identity->cluster_id() + ", not to " +
+                                               first.cluster_id());
     }
     const auto twin = std::ranges::find(directories.all(), id, &LogDirectory::id);
     if (!id.is_zero() && twin != directories.all().end())
-      return Error(Errc::invalid_argument, one->path + " has the directory.id of " + twin->path + ": one is a copy of the other");
+      return Error(Errc::invalid_argument, one->path + " has the directory.id of " + twin->path +
+                                               ": one is a copy of the other");
 
-    directories.all().push_back({.path = one->path, .disk = one->volume == nullptr ? nullptr : &one->volume->disk, .id = id});
+    directories.all().push_back({.path = one->path,
+                                 .disk = one->volume == nullptr ? nullptr : &one->volume->disk,
+                                 .id = id});
     one->attached = &directories.all().back();
   }
 
   if (std::ranges::any_of(all_, &Further::is_empty)) TRY(directories.load());
   for (const auto& one : all_) {
     if (one->is_empty() && !directories.lacks_directory()) TRY(format(*one, first.cluster_id()));
-    if (one->is_empty()) one->failure.detail = "the directory is not formatted, and logs of this broker are missing";
+    if (one->is_empty())
+      one->failure.detail = "the directory is not formatted, and logs of this broker are missing";
     if (one->identity == nullptr) {
       directories.fail(*one->attached, one->failure);
       continue;
@@ -133,7 +147,8 @@ Result<> FurtherDirectories::attach_to(DataDirectory& first) {
 Result<> FurtherDirectories::run(LogDirectories& directories) {
   TaskGroup fibers(env_.tasks);
   for (const auto& one : all_) {
-    if (!one->attached->failure) fibers.spawn("directory watch", [&, further = one.get()] { watch(*further, directories); });
+    if (!one->attached->failure)
+      fibers.spawn("directory watch", [&, further = one.get()] { watch(*further, directories); });
   }
   return sleep_until(no_deadline);
 }
@@ -143,12 +158,14 @@ Result<> FurtherDirectories::run(LogDirectories& directories) {
 // if the directory was moved or unmounted.
 void FurtherDirectories::watch(Further& one, LogDirectories& directories) {
   TaskGroup keeper(env_.tasks);
-  if (one.volume->reserve.is_kept()) keeper.spawn("disk reserve", [&] { static_cast<void>(one.volume->reserve.run()); });
+  if (one.volume->reserve.is_kept())
+    keeper.spawn("disk reserve", [&] { static_cast<void>(one.volume->reserve.run()); });
   while (!one.attached->failure && sleep_until(after(env_.clock.now(), directory_watch_pause))) {
-    const Result<std::unique_ptr<File>> file =
-        one.volume->plain_env.disk.open(meta_file, OpenMode::write, after(env_.clock.now(), disk_timeout_));
+    const Result<std::unique_ptr<File>> file = one.volume->plain_env.disk.open(
+        meta_file, OpenMode::write, after(env_.clock.now(), disk_timeout_));
     const Result<> works = file ? (*file)->check_in_place() : file.error();
-    if (works || works.error() == Errc::resource_exhausted || works.error() == Errc::no_space) continue;
+    if (works || works.error() == Errc::resource_exhausted || works.error() == Errc::no_space)
+      continue;
     if (works.error() != Errc::cancelled) directories.fail(*one.attached, works.error());
   }
 }

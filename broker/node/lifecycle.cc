@@ -35,9 +35,13 @@ bool is_final(ErrorCode code) {
 
 }  // namespace
 
-Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports,
-                     HeartbeatTimes times)
-    : env_(env), channel_(channel), identity_(std::move(identity)), reports_(std::move(reports)), times_(times) {
+Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity,
+                     BrokerReports reports, HeartbeatTimes times)
+    : env_(env),
+      channel_(channel),
+      identity_(std::move(identity)),
+      reports_(std::move(reports)),
+      times_(times) {
   // Like a version 7 UUID, the id has a 48-bit time in milliseconds, followed by random bits.
   constexpr int chance_bits = 16;
   RandomStream ids = env.random.stream("incarnation");
@@ -46,7 +50,8 @@ Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdenti
   incarnation_ = Uuid::of(high, ids.next());
 }
 
-Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std::function<void(BrokerEpoch)>& on_epoch) {
+Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners,
+                        const std::function<void(BrokerEpoch)>& on_epoch) {
   for (;;) {
     TRY(register_broker(listeners));
     on_epoch(epoch_);
@@ -61,7 +66,8 @@ Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, const std:
 // Increments the incarnation id by one. The next process's id will still be greater, because it
 // begins with a later time.
 void Lifecycle::begin_incarnation() {
-  for (auto byte = incarnation_.bytes.rbegin(); byte != incarnation_.bytes.rend() && ++*byte == 0; ++byte) {
+  for (auto byte = incarnation_.bytes.rbegin(); byte != incarnation_.bytes.rend() && ++*byte == 0;
+       ++byte) {
   }
   fenced_ = true;
   active_.reset();
@@ -73,19 +79,24 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
   request.cluster_id = identity_.cluster_id;
   request.incarnation_id = incarnation_;
   for (const ListenerConfig& listener : listeners) {
-    request.listeners.push_back({.name = listener.name, .host = listener.advertised.host, .port = listener.advertised.port});
+    request.listeners.push_back({.name = listener.name,
+                                 .host = listener.advertised.host,
+                                 .port = listener.advertised.port});
   }
   if (!identity_.rack.empty()) request.rack = identity_.rack;
   for (const metadata::FeatureRange& feature : identity_.features)
-    request.features.push_back(
-        {.name = std::string(feature.name), .min_supported_version = feature.min, .max_supported_version = feature.max});
+    request.features.push_back({.name = std::string(feature.name),
+                                .min_supported_version = feature.min,
+                                .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};
   // A process that registers again has not lost any data from the page cache.
-  request.previous_broker_epoch = epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
+  request.previous_broker_epoch =
+      epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
   reports_.add_losses(request);
 
   for (;;) {
-    const Result<BrokerRegistrationResponse> response = channel_.call(request, after(env_.clock.now(), times_.timeout));
+    const Result<BrokerRegistrationResponse> response =
+        channel_.call(request, after(env_.clock.now(), times_.timeout));
     if (response && response->error_code == ErrorCode::none) {
       epoch_ = response->broker_epoch;
       env_.trace.emit(registered, {{"epoch", epoch_}});
@@ -95,7 +106,8 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
       const std::string_view why = protocol::to_string(response->error_code);
       env_.trace.emit(registration_refused, {{"error", why}});
       if (is_final(response->error_code))
-        return Error(Errc::invalid_argument, "the cluster refuses this broker: " + std::string(why));
+        return Error(Errc::invalid_argument,
+                     "the cluster refuses this broker: " + std::string(why));
     } else if (response.error() == Errc::cancelled) {
       return response.error();
     }
@@ -116,7 +128,8 @@ Result<bool> Lifecycle::heartbeat() {
   request.want_fence = failure.has_value();
   request.want_shut_down = leaving_ && !failure;
   for (const TopicIdPartition& wanted : log_ends_wanted_) {
-    const controller::LogState log = reports_.log_state(wanted).value_or(controller::LogState{controller::no_log});
+    const controller::LogState log =
+        reports_.log_state(wanted).value_or(controller::LogState{controller::no_log});
     const controller::LogEnd former = log.former_end.value_or(controller::no_log);
     request.log_ends.push_back({.topic_id = wanted.topic_id,
                                 .partition = wanted.partition,
@@ -130,7 +143,8 @@ Result<bool> Lifecycle::heartbeat() {
   const Time deadline = after(env_.clock.now(), failure ? resignation_timeout : times_.timeout);
   const Result<BrokerHeartbeatResponse> response = channel_.call(request, deadline);
   if (failure) {
-    env_.trace.emit(disk_failed_point, {{"told", response && response->error_code == ErrorCode::none}});
+    env_.trace.emit(disk_failed_point,
+                    {{"told", response && response->error_code == ErrorCode::none}});
     return *failure;
   }
 
@@ -139,7 +153,8 @@ Result<bool> Lifecycle::heartbeat() {
     TRY(wait_for_next(eager_pause));
     return true;
   }
-  if (response->error_code == ErrorCode::stale_broker_epoch || response->error_code == ErrorCode::broker_id_not_registered)
+  if (response->error_code == ErrorCode::stale_broker_epoch ||
+      response->error_code == ErrorCode::broker_id_not_registered)
     return false;
   if (response->error_code != ErrorCode::none) {
     TRY(wait_for_next(eager_pause));
@@ -155,8 +170,10 @@ Result<bool> Lifecycle::heartbeat() {
   if (leaving_ && response->should_shut_down) may_go_.set();
 
   log_ends_wanted_.clear();
-  for (const auto& wanted : response->log_ends_wanted) log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
-  // The controller may go on asking for the end of a log that this broker does not have, or cannot open.
+  for (const auto& wanted : response->log_ends_wanted)
+    log_ends_wanted_.push_back({wanted.topic_id, wanted.partition});
+  // The controller may go on asking for the end of a log that this broker does not have, or cannot
+  // open.
   const bool can_tell = std::ranges::any_of(log_ends_wanted_, [&](const auto& name) {
     const std::optional<controller::LogState> log = reports_.log_state(name);
     return log && !log->former_end;

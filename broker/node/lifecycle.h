@@ -2,9 +2,11 @@
 // sends heartbeats, is fenced and unfenced, and leaves with a controlled shutdown.
 //
 //   registering   asks the controller for a broker epoch until it gets one
-//   fenced        has an epoch; leads and replicates nothing until it has carried out the metadata up to its own registration
+//   fenced        has an epoch; leads and replicates nothing until it has carried out the metadata
+//                 up to its own registration
 //   active        unfenced
-//   leaving       has asked to leave: other brokers take its leaderships, then the controller lets it go
+//   leaving       has asked to leave: other brokers take its leaderships, then the controller lets
+//                 it go
 //
 // A broker that closes a damaged log registers again, as a new incarnation of the same process.
 #pragma once
@@ -45,24 +47,27 @@ struct BrokerReports {
   std::function<std::int64_t()> applied;  // Returns the number of applied metadata records.
   std::function<std::optional<Error>()> disk_failure;
   std::function<std::optional<controller::LogState>(const TopicIdPartition&)> log_state;
-  std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;  // Adds the logs that may lack acknowledged records to the request.
-  std::function<bool()> must_register;                                   // True if there are more such logs than were reported.
+  /// Adds the logs that may lack acknowledged records to the request.
+  std::function<void(protocol::BrokerRegistrationRequest&)> add_losses;
+  std::function<bool()> must_register;  // True if there are more such logs than were reported.
 };
 
 struct HeartbeatTimes {
   Duration interval;  // The time from a response to the next heartbeat.
-  Duration timeout;  // The timeout for a response, and for connecting to the controller.
+  Duration timeout;   // The timeout for a response, and for connecting to the controller.
 };
 
 class Lifecycle {
  public:
-  Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity, BrokerReports reports, HeartbeatTimes times);
+  Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdentity identity,
+            BrokerReports reports, HeartbeatTimes times);
 
   /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of
   /// this incarnation, before the next request. Suspends.
   /// Errors: invalid_argument (the cluster refuses this broker permanently); the disk's error, once
   /// the controller knows of the disk failure or could not be reached; cancelled.
-  Result<> run(const std::vector<ListenerConfig>& listeners, const std::function<void(metadata::BrokerEpoch)>& on_epoch);
+  Result<> run(const std::vector<ListenerConfig>& listeners,
+               const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
   /// Call it when BrokerReports::applied has advanced. If the controller waits for that before it
   /// unfences this broker, the controller is told at once.
@@ -78,14 +83,17 @@ class Lifecycle {
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
   bool fenced() const { return fenced_; }
-  /// Suspends until this incarnation has carried out the metadata up to its first registration. Errors: timed_out, cancelled.
+  /// Suspends until this incarnation has carried out the metadata up to its first registration.
+  /// Errors: timed_out, cancelled.
   Result<> wait_caught_up(Time deadline) { return has_caught_up_.wait(deadline); }
   /// Suspends until the controller has unfenced this incarnation. Errors: timed_out, cancelled.
   Result<> wait_active(Time deadline) { return active_.wait(deadline); }
 
  private:
   /// Returns whether the applied metadata include this incarnation's registration.
-  bool caught_up(std::int64_t applied) const { return epoch_ != metadata::no_broker_epoch && applied > epoch_; }
+  bool caught_up(std::int64_t applied) const {
+    return epoch_ != metadata::no_broker_epoch && applied > epoch_;
+  }
   void begin_incarnation();
   Result<> register_broker(const std::vector<ListenerConfig>& listeners);
   Result<bool> heartbeat();
@@ -104,7 +112,8 @@ class Lifecycle {
   bool fenced_ = true;
   bool leaving_ = false;
   Time heard_{};  // The time of the last response from a controller.
-  std::int64_t told_applied_ = 0;  // The number of applied records that the last heartbeat reported.
+  /// The number of applied records that the last heartbeat reported.
+  std::int64_t told_applied_ = 0;
   std::vector<TopicIdPartition> log_ends_wanted_;
   Event hurry_;  // This event is set when the next heartbeat must be sent at once.
   Event has_caught_up_;

@@ -18,29 +18,35 @@ Error of_listener(const std::string& listener, const Error& error) {
 /// Copies the entries whose keys begin with `prefix`, and removes the prefix. A store that is given
 /// as text replaces a store file that was set earlier.
 template <class Entries>
-void overlay(tls::Properties& properties, const Entries& entries, const std::string& prefix, bool only_stores) {
-  for (const auto& [text_key, file_key] : {std::pair{"ssl.keystore.key", "ssl.keystore.location"},
-                                           std::pair{"ssl.truststore.certificates", "ssl.truststore.location"}}) {
+void overlay(tls::Properties& properties, const Entries& entries, const std::string& prefix,
+             bool only_stores) {
+  for (const auto& [text_key, file_key] :
+       {std::pair{"ssl.keystore.key", "ssl.keystore.location"},
+        std::pair{"ssl.truststore.certificates", "ssl.truststore.location"}}) {
     if (entries.contains(prefix + text_key)) properties.erase(file_key);
   }
   for (const auto& [key, value] : entries) {
-    if (key.starts_with(prefix) && (!only_stores || is_store_of_listener(key))) properties[key.substr(prefix.size())] = value;
+    if (key.starts_with(prefix) && (!only_stores || is_store_of_listener(key)))
+      properties[key.substr(prefix.size())] = value;
   }
 }
 
 }  // namespace
 
-Result<tls::Settings> ListenerTls::settings_of(const std::string& listener, const metadata::ConfigValues& values) const {
+Result<tls::Settings> ListenerTls::settings_of(const std::string& listener,
+                                               const metadata::ConfigValues& values) const {
   const std::string prefix = "listener.name." + in_lower_case(listener) + ".";
   tls::Properties properties(config_.security.begin(), config_.security.end());
   // KIP-684: older brokers ignored the unprefixed key on a SASL listener, so their clients have no
   // certificates.
-  if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener)))) properties.erase("ssl.client.auth");
+  if (protocol::uses_sasl(TRY(security_protocol_of(config_, listener))))
+    properties.erase("ssl.client.auth");
   overlay(properties, config_.security, prefix, false);
   overlay(properties, values, prefix, true);
   tls::Settings settings = TRY(tls::settings_of(properties));
   settings.is_between_nodes =
-      !config_.is_alone() && (listener == inter_broker_listener_ || listener == controller_listener_name(config_));
+      !config_.is_alone() &&
+      (listener == inter_broker_listener_ || listener == controller_listener_name(config_));
   return settings;
 }
 
@@ -55,8 +61,9 @@ Result<> ListenerTls::add(const std::string& listener, tls::Role role) {
   if (!context) return of_listener(listener, context.error());
   contexts_[listener] = *std::move(context);
   if (settings->allows_plaintext)
-    env_.trace.emit(plaintext_allowed,
-                    {{"listener", listener}, {"remedy", "remove ssl.allow.plaintext when all peers have TLS"}});
+    env_.trace.emit(
+        plaintext_allowed,
+        {{"listener", listener}, {"remedy", "remove ssl.allow.plaintext when all peers have TLS"}});
   return {};
 }
 
@@ -67,8 +74,10 @@ Result<> ListenerTls::open() {
     for (const ListenerConfig& listener : listeners) TRY(add(listener.name, tls::Role::server));
   }
   if (config_.is_alone()) return {};
-  TRY(add(controller_listener_name(config_), config_.has_controller_role() ? tls::Role::server : tls::Role::client));
-  return config_.has_broker_role() && config_.has_controller_role() ? check_quorum_port() : Result<>();
+  TRY(add(controller_listener_name(config_),
+          config_.has_controller_role() ? tls::Role::server : tls::Role::client));
+  return config_.has_broker_role() && config_.has_controller_role() ? check_quorum_port()
+                                                                    : Result<>();
 }
 
 Result<bool> ListenerTls::needs_credentials(const std::string& listener) const {
@@ -86,10 +95,13 @@ Result<> ListenerTls::check_quorum_port() {
   }
   if (!is_quorum_port_open_) return {};
 
-  const std::string remedy = "give that listener TLS, and set listener.name." + in_lower_case(name) + ".ssl.client.auth=required";
-  env_.trace.emit(quorum_port_open, {{"listener", name},
-                                     {"effect", "clients need a login, but the quorum's port describes the cluster to any peer"},
-                                     {"remedy", remedy}});
+  const std::string remedy = "give that listener TLS, and set listener.name." +
+                             in_lower_case(name) + ".ssl.client.auth=required";
+  env_.trace.emit(
+      quorum_port_open,
+      {{"listener", name},
+       {"effect", "clients need a login, but the quorum's port describes the cluster to any peer"},
+       {"remedy", remedy}});
   return {};
 }
 
@@ -106,7 +118,8 @@ Result<> ListenerTls::run() {
 
 // Store settings accept any text, so settings_of() succeeds as it did in open().
 void ListenerTls::refresh() {
-  for (const auto& [listener, context] : contexts_) context->refresh(*settings_of(listener, values()), listener);
+  for (const auto& [listener, context] : contexts_)
+    context->refresh(*settings_of(listener, values()), listener);
 }
 
 Result<> ListenerTls::check(const metadata::ConfigValues& values) const {
@@ -127,10 +140,13 @@ quorum::Dial ListenerTls::dial_to(const std::string& listener) const {
   const tls::Context* const context = context_of(is_known ? listener : inter_broker_listener_);
   if (context == nullptr) return {};
   return [this, context](const Endpoint& peer, Time deadline) -> Result<std::unique_ptr<Stream>> {
-    Result<std::unique_ptr<Stream>> stream = context->connect(TRY(env_.network.connect(peer, deadline)), peer.host, deadline);
+    Result<std::unique_ptr<Stream>> stream =
+        context->connect(TRY(env_.network.connect(peer, deadline)), peer.host, deadline);
     // A node without TLS closes the connection when it reads the first bytes of a handshake.
-    const bool is_closed = stream.error() == Errc::truncated || stream.error() == Errc::connection_reset;
-    if (is_closed && context->settings().allows_plaintext) return env_.network.connect(peer, deadline);
+    const bool is_closed =
+        stream.error() == Errc::truncated || stream.error() == Errc::connection_reset;
+    if (is_closed && context->settings().allows_plaintext)
+      return env_.network.connect(peer, deadline);
     if (stream.error() == Errc::invalid_argument || stream.error() == Errc::truncated)
       env_.trace.emit(connect_refused, {{"peer", to_string(peer)}, {"why", stream.error().detail}});
     return stream;

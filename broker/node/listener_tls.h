@@ -52,7 +52,8 @@ class ListenerTls {
   Result<bool> needs_credentials(const std::string& listener) const;
   Result<> check_quorum_port();
   Result<> add(const std::string& listener, tls::Role role);
-  Result<tls::Settings> settings_of(const std::string& listener, const metadata::ConfigValues& values) const;
+  Result<tls::Settings> settings_of(const std::string& listener,
+                                    const metadata::ConfigValues& values) const;
 
   // Constant after construction.
   Env& env_;

@@ -7,8 +7,9 @@ namespace faultline {
 namespace {
 
 constexpr const char* root_logger = "root";
-constexpr std::array logger_names{root_logger, "auth", "broker",    "client", "cluster", "control",  "fetcher", "isr",
-                                  "log",       "node", "partition", "quorum", "repair",  "replicas", "server",  "tls"};
+constexpr std::array logger_names{
+    root_logger, "auth", "broker",    "client", "cluster", "control",  "fetcher", "isr",
+    "log",       "node", "partition", "quorum", "repair",  "replicas", "server",  "tls"};
 
 struct LevelWord {
   std::string_view word;
@@ -16,10 +17,11 @@ struct LevelWord {
 };
 // Kafka has no notice level, so WARN includes notices. The rows after ERROR map each level without
 // an exact equivalent to the nearest level.
-constexpr std::array level_words{LevelWord{"DEBUG", TraceLevel::debug}, LevelWord{"INFO", TraceLevel::info},
-                                 LevelWord{"WARN", TraceLevel::notice}, LevelWord{"ERROR", TraceLevel::error},
-                                 LevelWord{"TRACE", TraceLevel::debug}, LevelWord{"FATAL", TraceLevel::error},
-                                 LevelWord{"WARN", TraceLevel::warning}};
+constexpr std::array level_words{
+    LevelWord{"DEBUG", TraceLevel::debug}, LevelWord{"INFO", TraceLevel::info},
+    LevelWord{"WARN", TraceLevel::notice}, LevelWord{"ERROR", TraceLevel::error},
+    LevelWord{"TRACE", TraceLevel::debug}, LevelWord{"FATAL", TraceLevel::error},
+    LevelWord{"WARN", TraceLevel::warning}};
 
 std::optional<TraceLevel> level_named(std::string_view word) {
   const auto* found = std::ranges::find(level_words, word, &LevelWord::word);
@@ -29,7 +31,8 @@ std::optional<TraceLevel> level_named(std::string_view word) {
 }  // namespace
 
 Loggers::Loggers(Trace& trace) : trace_(trace) {
-  own_levels_[root_logger] = std::ranges::find(level_words, trace.threshold(), &LevelWord::level)->word;
+  own_levels_[root_logger] =
+      std::ranges::find(level_words, trace.threshold(), &LevelWord::level)->word;
 }
 
 std::map<std::string, std::string> Loggers::levels() const {
@@ -40,9 +43,11 @@ std::map<std::string, std::string> Loggers::levels() const {
 
 Outcome<> Loggers::check(std::string_view logger, const std::optional<std::string>& level) {
   if (std::ranges::count(logger_names, logger) == 0) {
-    return ApiError(ErrorCode::invalid_config, "there is no such logger; describe the broker's loggers to see their names");
+    return ApiError(ErrorCode::invalid_config,
+                    "there is no such logger; describe the broker's loggers to see their names");
   }
-  if (!level && logger == root_logger) return ApiError(ErrorCode::invalid_request, "the root logger needs a level");
+  if (!level && logger == root_logger)
+    return ApiError(ErrorCode::invalid_request, "the root logger needs a level");
   if (level && !level_named(*level))
     return ApiError(ErrorCode::invalid_config, "expected TRACE, DEBUG, INFO, WARN, ERROR or FATAL");
   return {};

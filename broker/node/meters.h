@@ -16,7 +16,8 @@
 
 namespace faultline {
 
-/// As in Kafka, a request counts once for each of its partitions. Fetches of other brokers do not count.
+/// As in Kafka, a request counts once for each of its partitions. Fetches of other brokers do not
+/// count.
 struct TopicMeters {
   std::uint64_t bytes_in = 0;
   std::uint64_t bytes_out = 0;
@@ -42,16 +43,19 @@ struct RequestMeters {
 
 class Meters {
  public:
-  /// The reference is valid until the caller suspends. Requires: the metadata have this topic, or had it.
+  /// The reference is valid until the caller suspends. Requires: the metadata have this topic, or
+  /// had it.
   TopicMeters& topic(const Uuid& id) { return topics_[id]; }
   /// Costs nothing unless topics were deleted since the last call.
   void forget_deleted_topics(const metadata::ClusterImage& image);
 
-  /// A request that was read at `received` has its response, whose first error is `error`. Unknown APIs do not count.
+  /// A request that was read at `received` has its response, whose first error is `error`. Unknown
+  /// APIs do not count.
   void count_request(RequestKind kind, protocol::ErrorCode error, Time received, Time now);
 
   std::map<RequestKind, RequestMeters> requests;
-  std::map<std::string, std::int64_t> connections;  // The number of open connections on each listener.
+  /// The number of open connections on each listener.
+  std::map<std::string, std::int64_t> connections;
 
  private:
   std::map<Uuid, TopicMeters> topics_;

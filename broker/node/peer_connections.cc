@@ -24,13 +24,15 @@ client::ConnectionConfig connection_config(quorum::Node& quorum) {
   // ISR.
   config.request_timeout = 5s;
   config.setup_timeout = 2s;
-  config.response_bytes_max = INT32_MAX;  // A batch can be as large as the brokers are configured to accept.
+  // A batch can be as large as the brokers are configured to accept.
+  config.response_bytes_max = INT32_MAX;
   return config;
 }
 
 }  // namespace
 
-PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum, const ListenerTls& tls)
+PeerConnections::PeerConnections(Env& env, const metadata::ClusterImage& image,
+                                 quorum::Node& quorum, const ListenerTls& tls)
     : env_(env),
       image_(image),
       authenticator_(quorum.authenticator()),
@@ -44,29 +46,38 @@ client::ClientResult<Endpoint> PeerConnections::endpoint_of(metadata::BrokerId b
   if (record == nullptr || record->endpoints.empty()) {
     return Error(Errc::not_found, "broker " + std::to_string(broker) + " is not registered");
   }
-  const metadata::Endpoint& endpoint = record->endpoints.front();  // The first endpoint belongs to the broker's inter.broker.listener.name.
+  // The first endpoint belongs to the broker's inter.broker.listener.name.
+  const metadata::Endpoint& endpoint = record->endpoints.front();
   return Endpoint{endpoint.host, endpoint.port};
 }
 
-client::ClientResult<std::shared_ptr<client::Connection>> PeerConnections::connect(Connections& connections,
-                                                                                   metadata::BrokerId broker, Time deadline) {
+client::ClientResult<std::shared_ptr<client::Connection>> PeerConnections::connect(
+    Connections& connections, metadata::BrokerId broker, Time deadline) {
   const auto as_node = [&](const Endpoint& at, Time until) {
     // endpoint_of() has just found the broker.
-    return authenticator_.connect(broker, at, until, tls_.dial_to(image_.broker(broker)->endpoints.front().listener));
+    return authenticator_.connect(broker, at, until,
+                                  tls_.dial_to(image_.broker(broker)->endpoints.front().listener));
   };
-  return connections[broker].get({env_, tasks_, config_, reconnect_, as_node}, [&] { return endpoint_of(broker); }, deadline);
+  return connections[broker].get(
+      {env_, tasks_, config_, reconnect_, as_node}, [&] { return endpoint_of(broker); }, deadline);
 }
 
-Result<protocol::FetchResponse> PeerConnections::call(Connections& connections, metadata::BrokerId broker,
-                                                      const protocol::FetchRequest& request, Time deadline) {
+Result<protocol::FetchResponse> PeerConnections::call(Connections& connections,
+                                                      metadata::BrokerId broker,
+                                                      const protocol::FetchRequest& request,
+                                                      Time deadline) {
   const auto attempt = [&]() -> client::ClientResult<protocol::FetchResponse> {
-    const std::shared_ptr<client::Connection> connection = TRY(connect(connections, broker, deadline));
+    const std::shared_ptr<client::Connection> connection =
+        TRY(connect(connections, broker, deadline));
     broken_at_.erase(broker);
-    return connection->call(request, {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
+    return connection->call(
+        request,
+        {.deadline = deadline, .broker_may_wait = std::chrono::milliseconds(request.max_wait_ms)});
   };
   client::ClientResult<protocol::FetchResponse> response = attempt();
   if (response) return *std::move(response);
-  if (response.error().transport != Errc::timed_out) broken_at_.try_emplace(broker, env_.clock.now());
+  if (response.error().transport != Errc::timed_out)
+    broken_at_.try_emplace(broker, env_.clock.now());
   if (response.error().is_transport()) return response.error().transport;
   return Error(Errc::malformed, to_string(response.error()));
 }

@@ -17,20 +17,24 @@ namespace faultline {
 class PeerConnections {
  public:
   /// All arguments must outlive this object.
-  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum, const ListenerTls& tls);
+  PeerConnections(Env& env, const metadata::ClusterImage& image, quorum::Node& quorum,
+                  const ListenerTls& tls);
 
   /// Sends the request once, without retries. Suspends.
   /// Errors: not_found (no such broker); as Connection::call.
-  Result<protocol::FetchResponse> fetch(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
+  Result<protocol::FetchResponse> fetch(metadata::BrokerId broker,
+                                        const protocol::FetchRequest& request, Time deadline) {
     return call(replication_, broker, request, deadline);
   }
   /// Like fetch(), but uses the connection for repairs.
-  Result<protocol::FetchResponse> read(metadata::BrokerId broker, const protocol::FetchRequest& request, Time deadline) {
+  Result<protocol::FetchResponse> read(metadata::BrokerId broker,
+                                       const protocol::FetchRequest& request, Time deadline) {
     return call(repairs_, broker, request, deadline);
   }
   /// Suspends, unless the lane is already open. Errors: not_found (no such broker); as
   /// KeptConnection::get.
-  client::ClientResult<std::shared_ptr<client::Connection>> lane(metadata::BrokerId broker, int number, Time deadline) {
+  client::ClientResult<std::shared_ptr<client::Connection>> lane(metadata::BrokerId broker,
+                                                                 int number, Time deadline) {
     return connect(lanes_[number], broker, deadline);
   }
   /// Asks the broker to respond to the current fetch() without waiting for records. Does not
@@ -43,9 +47,10 @@ class PeerConnections {
  private:
   using Connections = std::map<metadata::BrokerId, client::KeptConnection>;
 
-  Result<protocol::FetchResponse> call(Connections& connections, metadata::BrokerId broker, const protocol::FetchRequest& request,
-                                       Time deadline);
-  client::ClientResult<std::shared_ptr<client::Connection>> connect(Connections& connections, metadata::BrokerId broker,
+  Result<protocol::FetchResponse> call(Connections& connections, metadata::BrokerId broker,
+                                       const protocol::FetchRequest& request, Time deadline);
+  client::ClientResult<std::shared_ptr<client::Connection>> connect(Connections& connections,
+                                                                    metadata::BrokerId broker,
                                                                     Time deadline);
   client::ClientResult<Endpoint> endpoint_of(metadata::BrokerId broker) const;
 
@@ -60,7 +65,8 @@ class PeerConnections {
   Connections replication_;
   Connections repairs_;
   std::map<int, Connections> lanes_;
-  std::map<metadata::BrokerId, Time> broken_at_;  // The time at which each broker's connection broke. A new connection removes the entry.
+  /// The time at which each broker's connection broke. A new connection removes the entry.
+  std::map<metadata::BrokerId, Time> broken_at_;
   TaskGroup tasks_;
 };
 

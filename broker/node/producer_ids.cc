@@ -19,7 +19,8 @@ constexpr std::int64_t numbers_unheard_of = 1 << 24;
 
 /// Permutes `value` with a Feistel network (Luby and Rackoff, 1988) over AES. Running the same
 /// rounds in reverse order inverts the permutation.
-std::int64_t permuted(const Uuid& secret, std::int64_t value, std::initializer_list<std::int64_t> rounds) {
+std::int64_t permuted(const Uuid& secret, std::int64_t value,
+                      std::initializer_list<std::int64_t> rounds) {
   aes128_ctx aes{};
   aes128_set_encrypt_key(&aes, secret.bytes.data());
   for (const std::int64_t round : rounds) {
@@ -42,7 +43,8 @@ std::int64_t producer_id_of(const metadata::ProducerIdsRecord& ids, std::int64_t
 bool is_given_out(const metadata::ProducerIdsRecord& ids, std::int64_t id) {
   if (ids.secret.is_zero()) return true;  // The cluster does not require its key yet.
   if (id < hidden_mark) return id < ids.hidden_from;
-  return permuted(ids.secret, id - hidden_mark, {5, 4, 3, 2, 1, 0}) < ids.next_producer_id + numbers_unheard_of;
+  return permuted(ids.secret, id - hidden_mark, {5, 4, 3, 2, 1, 0}) <
+         ids.next_producer_id + numbers_unheard_of;
 }
 
 Outcome<std::int64_t> ProducerIds::next(Time deadline) {

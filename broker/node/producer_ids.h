@@ -1,5 +1,6 @@
-// ProducerIds: gives each idempotent producer its id. The controller gives a broker one block of ids at a time, so that no id is
-// given twice in the cluster. After a crash the rest of a block is never used.
+// ProducerIds: gives each idempotent producer its id. The controller gives a broker one block of
+// ids at a time, so that no id is given twice in the cluster. After a crash the rest of a block is
+// never used.
 //
 // A client that knew the next id could write with that id first, and the honest producer's batch
 // would be mistaken for a duplicate. So a permutation, keyed with a cluster secret, turns the

@@ -46,7 +46,8 @@ constexpr bool follows_apis(std::span<const AnyMessage> messages) {
   }
   return messages.size() == apis.size();
 }
-static_assert(follows_apis(requests), "FAULTLINE_EACH_API must name each row of `apis`, in the same order");
+static_assert(follows_apis(requests),
+              "FAULTLINE_EACH_API must name each row of `apis`, in the same order");
 
 std::size_t row_of(ApiKey key) {
   const ApiInfo* const api = find_api(key);

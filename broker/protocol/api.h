@@ -1,7 +1,9 @@
-// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the response to ApiVersions) uses
-// this table. Each listener's dispatcher says which of them it serves and advertises.
+// The APIs of this build, one row each. Everything that depends on versions (headers, codecs, the
+// response to ApiVersions) uses this table. Each listener's dispatcher says which of them it serves
+// and advertises.
 //
-// Reference: the message definitions of Apache Kafka; docs/internals/formats/wire.md says where our ranges are narrower and why.
+// Reference: the message definitions of Apache Kafka; docs/internals/formats/wire.md says where our
+// ranges are narrower and why.
 #pragma once
 
 #include <array>
@@ -86,10 +88,15 @@ struct ApiInfo {
   std::string_view name;
   Version min_version;  // The lowest version that this build can decode.
   Version max_version;
-  Version flexible_since;  // The first version with compact lengths, tagged fields, request header 2 and response header 1.
-  Version advertised_min;  // The lowest version that ApiVersions advertises. It is below min_version only where the feature detection of old clients needs that.
+  /// The first version with compact lengths, tagged fields, request header 2 and response header 1.
+  Version flexible_since;
+  /// The lowest version that ApiVersions advertises. It is below min_version only where the feature
+  /// detection of old clients needs that.
+  Version advertised_min;
 
-  constexpr bool has(Version version) const { return version >= min_version && version <= max_version; }
+  constexpr bool has(Version version) const {
+    return version >= min_version && version <= max_version;
+  }
 
   /// Requires: has(version).
   Format format(Version version) const {

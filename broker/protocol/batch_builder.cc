@@ -32,7 +32,8 @@ std::uint16_t attributes_of(const BatchOptions& options) {
 }  // namespace
 
 BatchBuilder::BatchBuilder(BatchOptions options) : options_(options), encoder_(1024) {
-  encoder_.bytes(std::array<std::uint8_t, batch_header_bytes>{});  // Reserve space for the header, which is written when the batch is complete.
+  // Reserve space for the header, which is written when the batch is complete.
+  encoder_.bytes(std::array<std::uint8_t, batch_header_bytes>{});
 }
 
 void BatchBuilder::varint(std::int64_t value) {
@@ -46,16 +47,18 @@ void BatchBuilder::nullable(const std::optional<Bytes>& value) {
   encoder_.bytes(*value);
 }
 
-void BatchBuilder::append(std::int64_t timestamp, std::optional<Bytes> key, std::optional<Bytes> value,
-                          std::span<const RecordHeader> headers) {
+void BatchBuilder::append(std::int64_t timestamp, std::optional<Bytes> key,
+                          std::optional<Bytes> value, std::span<const RecordHeader> headers) {
   ENSURE(count_ < INT32_MAX);
   if (count_ == 0) base_timestamp_ = timestamp;
   max_timestamp_ = count_ == 0 ? timestamp : std::max(max_timestamp_, timestamp);
-  const auto timestamp_delta =
-      static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp) - static_cast<std::uint64_t>(base_timestamp_));
+  const auto timestamp_delta = static_cast<std::int64_t>(
+      static_cast<std::uint64_t>(timestamp) - static_cast<std::uint64_t>(base_timestamp_));
 
   const auto header_count = static_cast<std::int64_t>(headers.size());
-  std::int64_t length = 1 + static_cast<std::int64_t>(codec::varint_bytes(timestamp_delta) + codec::varint_bytes(count_)) +
+  std::int64_t length = 1 +
+                        static_cast<std::int64_t>(codec::varint_bytes(timestamp_delta) +
+                                                  codec::varint_bytes(count_)) +
                         nullable_bytes(key) + nullable_bytes(value) +
                         static_cast<std::int64_t>(codec::varint_bytes(header_count));
   for (const RecordHeader& header : headers)
@@ -95,7 +98,8 @@ void BatchBuilder::write_header(const Slice& batch) const {
 Result<Slice> BatchBuilder::build() && {
   Slice batch = concatenate(std::move(encoder_).finish());
   if (options_.codec != Codec::none) {
-    const Slice compressed = TRY(compress(options_.codec, batch.bytes().subspan(batch_header_bytes)));
+    const Slice compressed =
+        TRY(compress(options_.codec, batch.bytes().subspan(batch_header_bytes)));
     Buffer buffer(batch_header_bytes + compressed.size());
     std::memcpy(buffer.data() + batch_header_bytes, compressed.data(), compressed.size());
     batch = std::move(buffer).freeze();

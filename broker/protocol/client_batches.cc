@@ -15,13 +15,16 @@ BatchView without_record_headers(const BatchView& marker) {
   const Slice stored = marker.records();
   Bytes rest = stored.bytes();
   RawRecord record;
-  if (marker.count() != 1 || !read_raw_record(rest, record) || record.header_count == 0) return marker;
+  if (marker.count() != 1 || !read_raw_record(rest, record) || record.header_count == 0)
+    return marker;
   // A record consists of its length, its fields, its header count and its headers.
   std::int64_t length = 0;
-  const std::uint8_t* fields = codec::read_varint(stored.data(), stored.data() + stored.size(), length);
+  const std::uint8_t* fields =
+      codec::read_varint(stored.data(), stored.data() + stored.size(), length);
   const std::uint8_t* fields_end = record.headers.data() - codec::varint_bytes(record.header_count);
   std::array<std::uint8_t, codec::varint_bytes_max> new_length{};
-  Blob bare(new_length.data(), new_length.data() + codec::write_varint(new_length.data(), fields_end - fields + 1));
+  Blob bare(new_length.data(),
+            new_length.data() + codec::write_varint(new_length.data(), fields_end - fields + 1));
   bare.insert(bare.end(), fields, fields_end);
   bare.push_back(0);
   return marker.with_records(Codec::none, bare);

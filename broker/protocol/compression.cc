@@ -26,7 +26,8 @@ constexpr std::size_t output_slice_bytes = 256 << 10;
 class Output {
  public:
   Output(std::size_t first_bytes, std::size_t bytes_max)
-      : bytes_max_(bytes_max), buffer_(std::min(std::max<std::size_t>(first_bytes, 256), bytes_max)) {}
+      : bytes_max_(bytes_max),
+        buffer_(std::min(std::max<std::size_t>(first_bytes, 256), bytes_max)) {}
 
   std::uint8_t* at() { return buffer_.data() + used_; }
   std::size_t room() const { return buffer_.size() - used_; }
@@ -63,7 +64,8 @@ class Output {
 constexpr std::size_t expected_ratio = 4;
 
 Error too_large(std::size_t bytes_max) {
-  return Error(Errc::too_large, "decompresses to more than " + std::to_string(bytes_max) + " bytes");
+  return Error(Errc::too_large,
+               "decompresses to more than " + std::to_string(bytes_max) + " bytes");
 }
 
 Error library_failure(std::string_view library, std::string_view what) {
@@ -80,11 +82,12 @@ Bytes take_piece(Bytes& bytes, std::size_t piece_bytes) {
 // ---- gzip ----
 
 constexpr int gzip_window_bits = 15 + 16;  // Adding 16 asks zlib for the gzip wrapper.
-constexpr int gzip_memory_level = 8;  // This is zlib's default.
+constexpr int gzip_memory_level = 8;       // This is zlib's default.
 
 Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   z_stream stream{};
-  if (deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window_bits, gzip_memory_level, Z_DEFAULT_STRATEGY) != Z_OK) {
+  if (deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window_bits, gzip_memory_level,
+                   Z_DEFAULT_STRATEGY) != Z_OK) {
     return library_failure("zlib", "deflateInit2");
   }
   const std::unique_ptr<z_stream, decltype(&deflateEnd)> guard(&stream, deflateEnd);
@@ -105,7 +108,8 @@ Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
 Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   if (bytes.empty()) return Error(Errc::malformed, "gzip: empty");
   z_stream stream{};
-  if (inflateInit2(&stream, gzip_window_bits) != Z_OK) return library_failure("zlib", "inflateInit2");
+  if (inflateInit2(&stream, gzip_window_bits) != Z_OK)
+    return library_failure("zlib", "inflateInit2");
   const std::unique_ptr<z_stream, decltype(&inflateEnd)> guard(&stream, inflateEnd);
 
   Output out(bytes.size() * expected_ratio, bytes_max);
@@ -127,7 +131,8 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
     if (status == Z_STREAM_END) {
       if (bytes.empty()) return std::move(out).finish();
-      if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");  // The gzip file has another member.
+      // The gzip file has another member.
+      if (inflateReset(&stream) != Z_OK) return library_failure("zlib", "inflateReset");
       continue;
     }
     if (status != Z_OK) return Error(Errc::malformed, "gzip: bad or cut stream");
@@ -145,15 +150,18 @@ constexpr std::int32_t snappy_java_version = 1;
 
 Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
   const std::size_t blocks = (bytes.size() + snappy_java_block_bytes - 1) / snappy_java_block_bytes;
-  Buffer out(snappy_java_header_bytes + blocks * (4 + snappy::MaxCompressedLength(snappy_java_block_bytes)));
+  Buffer out(snappy_java_header_bytes +
+             blocks * (4 + snappy::MaxCompressedLength(snappy_java_block_bytes)));
   std::memcpy(out.data(), snappy_java_magic.data(), snappy_java_magic.size());
   store_be(out.data() + 8, snappy_java_version);
   store_be(out.data() + 12, snappy_java_version);
   std::size_t used = snappy_java_header_bytes;
   for (std::size_t from = 0; from < bytes.size(); from += snappy_java_block_bytes) {
-    const std::string_view block = as_text(bytes.subspan(from, std::min(snappy_java_block_bytes, bytes.size() - from)));
+    const std::string_view block =
+        as_text(bytes.subspan(from, std::min(snappy_java_block_bytes, bytes.size() - from)));
     std::size_t length = 0;
-    snappy::RawCompress(block.data(), block.size(), reinterpret_cast<char*>(out.data() + used + 4), &length);
+    snappy::RawCompress(block.data(), block.size(), reinterpret_cast<char*>(out.data() + used + 4),
+                        &length);
     store_be(out.data() + used, static_cast<std::int32_t>(length));
     used += 4 + length;
     pause();
@@ -183,13 +191,16 @@ class SlicedSource final : public snappy::Source {
 Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max, Pause pause) {
   const auto* data = reinterpret_cast<const char*>(block.data());
   std::size_t length = 0;
-  if (!snappy::GetUncompressedLength(data, block.size(), &length)) return Error(Errc::malformed, "snappy: no length");
+  if (!snappy::GetUncompressedLength(data, block.size(), &length))
+    return Error(Errc::malformed, "snappy: no length");
   // Validate the block before trusting its length. The check costs less than allocating a gigabyte
   // of zeros.
   if (length > bytes_max) return too_large(bytes_max);
-  if (SlicedSource source(block, pause); !snappy::IsValidCompressed(&source)) return Error(Errc::malformed, "snappy: bad block");
+  if (SlicedSource source(block, pause); !snappy::IsValidCompressed(&source))
+    return Error(Errc::malformed, "snappy: bad block");
   if (!out.reserve(length)) return too_large(bytes_max);
-  if (SlicedSource source(block, pause); !snappy::RawUncompress(&source, reinterpret_cast<char*>(out.at())))
+  if (SlicedSource source(block, pause);
+      !snappy::RawUncompress(&source, reinterpret_cast<char*>(out.at())))
     return Error(Errc::malformed, "snappy: bad block");
   out.advance(length);
   return {};
@@ -221,8 +232,10 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;  // Java clients refuse linked blocks.
   LZ4F_cctx* raw = nullptr;
-  if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
-  const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(raw, LZ4F_freeCompressionContext);
+  if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0)
+    return library_failure("lz4", "no context");
+  const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(
+      raw, LZ4F_freeCompressionContext);
   preferences.autoFlush = 1;  // Each piece becomes a block, so that the library buffers no input.
 
   Buffer out(LZ4F_compressFrameBound(bytes.size(), &preferences));
@@ -236,7 +249,8 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
   TRY(wrote(LZ4F_compressBegin(raw, out.data(), out.size(), &preferences)));
   for (; !bytes.empty(); pause()) {
     const Bytes piece = take_piece(bytes, 64 << 10);
-    TRY(wrote(LZ4F_compressUpdate(raw, out.data() + used, out.size() - used, piece.data(), piece.size(), nullptr)));
+    TRY(wrote(LZ4F_compressUpdate(raw, out.data() + used, out.size() - used, piece.data(),
+                                  piece.size(), nullptr)));
   }
   TRY(wrote(LZ4F_compressEnd(raw, out.data() + used, out.size() - used, nullptr)));
   return std::move(out).freeze(used);
@@ -244,8 +258,10 @@ Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
 
 Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   LZ4F_dctx* raw = nullptr;
-  if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0) return library_failure("lz4", "no context");
-  const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(raw, LZ4F_freeDecompressionContext);
+  if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0)
+    return library_failure("lz4", "no context");
+  const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(
+      raw, LZ4F_freeDecompressionContext);
 
   Output out(bytes.size() * expected_ratio, bytes_max);
   for (;; pause()) {
@@ -253,9 +269,10 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     const bool full = out.room() == 0;
     std::size_t produced = full ? 1 : out.slice();
     std::size_t consumed = std::min(bytes.size(), input_slice_bytes);
-    const std::size_t hint =
-        LZ4F_decompress(context.get(), full ? &nowhere : out.at(), &produced, bytes.data(), &consumed, nullptr);
-    if (LZ4F_isError(hint) != 0) return Error(Errc::malformed, std::string("lz4: ") + LZ4F_getErrorName(hint));
+    const std::size_t hint = LZ4F_decompress(context.get(), full ? &nowhere : out.at(), &produced,
+                                             bytes.data(), &consumed, nullptr);
+    if (LZ4F_isError(hint) != 0)
+      return Error(Errc::malformed, std::string("lz4: ") + LZ4F_getErrorName(hint));
     if (full && produced != 0) return too_large(bytes_max);
     out.advance(produced);
     bytes = bytes.subspan(consumed);
@@ -264,7 +281,8 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
       if (!bytes.empty()) return Error(Errc::malformed, "lz4: bytes after the frame");
       return std::move(out).finish();
     }
-    if (consumed == 0 && produced == 0 && bytes.empty()) return Error(Errc::malformed, "lz4: cut frame");
+    if (consumed == 0 && produced == 0 && bytes.empty())
+      return Error(Errc::malformed, "lz4: cut frame");
     if (out.room() == 0) out.grow();
   }
 }
@@ -273,27 +291,31 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
 Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
   Buffer out(ZSTD_compressBound(bytes.size()));
-  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(), ZSTD_freeCCtx);
+  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
+                                                                     ZSTD_freeCCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
   ZSTD_CCtx_setPledgedSrcSize(context.get(), bytes.size());
   ZSTD_outBuffer output{out.data(), out.size(), 0};
   for (;; pause()) {
     const Bytes piece = take_piece(bytes, ZSTD_BLOCKSIZE_MAX);
     ZSTD_inBuffer input{piece.data(), piece.size(), 0};
-    const std::size_t left = ZSTD_compressStream2(context.get(), &output, &input, bytes.empty() ? ZSTD_e_end : ZSTD_e_flush);
+    const std::size_t left = ZSTD_compressStream2(context.get(), &output, &input,
+                                                  bytes.empty() ? ZSTD_e_end : ZSTD_e_flush);
     if (left != 0) return library_failure("zstd", ZSTD_getErrorName(left));
     if (bytes.empty()) return std::move(out).freeze(output.pos);
   }
 }
 
 Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
-  const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
+  const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
+                                                                     ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
 
   // The library allocates a frame's window before it produces any output. A batch within the size
   // limit never needs a larger window than this.
   constexpr int window_log_min = 10;
-  const int window_log = std::clamp(static_cast<int>(std::bit_width(bytes_max)), window_log_min, 27);
+  const int window_log =
+      std::clamp(static_cast<int>(std::bit_width(bytes_max)), window_log_min, 27);
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, window_log);
 
   Output out(bytes.size() * expected_ratio, bytes_max);
@@ -305,7 +327,8 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
     const std::size_t consumed_before = input.pos;
     input.size = std::min(bytes.size(), input.pos + input_slice_bytes);
     const std::size_t hint = ZSTD_decompressStream(context.get(), &output, &input);
-    if (ZSTD_isError(hint) != 0) return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(hint));
+    if (ZSTD_isError(hint) != 0)
+      return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(hint));
     if (full && output.pos != 0) return too_large(bytes_max);
     out.advance(output.pos);
 

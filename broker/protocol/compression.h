@@ -1,8 +1,9 @@
-// The four codecs of record batches, each in the framing that Java clients write and read: gzip; snappy in the blocks of
-// snappy-java (librdkafka sends it bare: both are read); lz4 frames with independent blocks; zstd frames.
+// The four codecs of record batches, each in the framing that Java clients write and read: gzip;
+// snappy in the blocks of snappy-java (librdkafka sends it bare: both are read); lz4 frames with
+// independent blocks; zstd frames.
 //
-// A few bytes can decompress to gigabytes, so the caller sets a limit. Memory grows with the output, not with the size in the
-// header.
+// A few bytes can decompress to gigabytes, so the caller sets a limit. Memory grows with the
+// output, not with the size in the header.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +30,8 @@ Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
 
 /// Returns the decompressed bytes. With Codec::none, returns a copy.
 ///
-/// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a number without a codec.
+/// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for a
+/// number without a codec.
 Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);
 
 }  // namespace faultline::protocol

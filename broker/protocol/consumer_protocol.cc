@@ -34,16 +34,22 @@ Blob encode_embedded(const Message& message) {
 }  // namespace
 
 Result<ConsumerProtocolSubscription> decode_subscription(Bytes bytes) {
-  return decode_embedded<ConsumerProtocolSubscription>(Slice::copy_of(bytes), consumer_protocol_version);
+  return decode_embedded<ConsumerProtocolSubscription>(Slice::copy_of(bytes),
+                                                       consumer_protocol_version);
 }
 
 Result<ConsumerProtocolAssignment> decode_assignment(Bytes bytes) {
   if (bytes.empty()) return ConsumerProtocolAssignment();
-  return decode_embedded<ConsumerProtocolAssignment>(Slice::copy_of(bytes), consumer_protocol_version);
+  return decode_embedded<ConsumerProtocolAssignment>(Slice::copy_of(bytes),
+                                                     consumer_protocol_version);
 }
 
-Blob encode_subscription(const ConsumerProtocolSubscription& subscription) { return encode_embedded(subscription); }
+Blob encode_subscription(const ConsumerProtocolSubscription& subscription) {
+  return encode_embedded(subscription);
+}
 
-Blob encode_assignment(const ConsumerProtocolAssignment& assignment) { return encode_embedded(assignment); }
+Blob encode_assignment(const ConsumerProtocolAssignment& assignment) {
+  return encode_embedded(assignment);
+}
 
 }  // namespace faultline::protocol

@@ -44,7 +44,8 @@ struct ConsumerProtocolSubscription {
   static constexpr auto fields() {
     return field_list(field("topics", &Self::topics), field("user_data", &Self::user_data),
                       field("owned_partitions", &Self::owned_partitions, since(1)),
-                      field("generation_id", &Self::generation_id, since(2)), field("rack_id", &Self::rack_id, since(3)));
+                      field("generation_id", &Self::generation_id, since(2)),
+                      field("rack_id", &Self::rack_id, since(3)));
   }
 };
 
@@ -57,7 +58,8 @@ struct ConsumerProtocolAssignment {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("assigned_partitions", &Self::assigned_partitions), field("user_data", &Self::user_data));
+    return field_list(field("assigned_partitions", &Self::assigned_partitions),
+                      field("user_data", &Self::user_data));
   }
 };
 

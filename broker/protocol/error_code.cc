@@ -58,7 +58,8 @@ std::string_view to_string(ErrorCode code) {
     case ErrorCode::invalid_transaction_timeout: return "INVALID_TRANSACTION_TIMEOUT";
     case ErrorCode::concurrent_transactions: return "CONCURRENT_TRANSACTIONS";
     case ErrorCode::transaction_coordinator_fenced: return "TRANSACTION_COORDINATOR_FENCED";
-    case ErrorCode::transactional_id_authorization_failed: return "TRANSACTIONAL_ID_AUTHORIZATION_FAILED";
+    case ErrorCode::transactional_id_authorization_failed:
+      return "TRANSACTIONAL_ID_AUTHORIZATION_FAILED";
     case ErrorCode::security_disabled: return "SECURITY_DISABLED";
     case ErrorCode::operation_not_attempted: return "OPERATION_NOT_ATTEMPTED";
     case ErrorCode::kafka_storage_error: return "KAFKA_STORAGE_ERROR";
@@ -69,8 +70,10 @@ std::string_view to_string(ErrorCode code) {
     case ErrorCode::delegation_token_auth_disabled: return "DELEGATION_TOKEN_AUTH_DISABLED";
     case ErrorCode::delegation_token_not_found: return "DELEGATION_TOKEN_NOT_FOUND";
     case ErrorCode::delegation_token_owner_mismatch: return "DELEGATION_TOKEN_OWNER_MISMATCH";
-    case ErrorCode::delegation_token_request_not_allowed: return "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED";
-    case ErrorCode::delegation_token_authorization_failed: return "DELEGATION_TOKEN_AUTHORIZATION_FAILED";
+    case ErrorCode::delegation_token_request_not_allowed:
+      return "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED";
+    case ErrorCode::delegation_token_authorization_failed:
+      return "DELEGATION_TOKEN_AUTHORIZATION_FAILED";
     case ErrorCode::delegation_token_expired: return "DELEGATION_TOKEN_EXPIRED";
     case ErrorCode::invalid_principal_type: return "INVALID_PRINCIPAL_TYPE";
     case ErrorCode::non_empty_group: return "NON_EMPTY_GROUP";

@@ -155,7 +155,8 @@ enum class ErrorCode : std::int16_t {
 /// code.
 std::string_view to_string(ErrorCode code);
 
-/// The error code for a client when an operation has failed with `code`, and the handler has no better one.
+/// The error code for a client when an operation has failed with `code`, and the handler has no
+/// better one.
 ErrorCode error_code_of(Errc code);
 
 }  // namespace faultline::protocol

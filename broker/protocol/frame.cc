@@ -82,22 +82,26 @@ void encode_request_header(Encoder& encoder, const RequestHeader& header) {
   } else {
     encoder.integer(std::int16_t{-1});
   }
-  if (header.api_version >= api_info(header.api_key).flexible_since) write_header_tags(encoder, header.history);
+  if (header.api_version >= api_info(header.api_key).flexible_since)
+    write_header_tags(encoder, header.history);
 }
 
 Result<std::int32_t> decode_response_header(Reader& reader, ApiKey key, Version version) {
   std::int32_t correlation_id = 0;
   if (!reader.integer(correlation_id)) return header_error(reader, "correlation_id");
-  if (response_header_is_flexible(key, version) && !reader.skip_tagged_fields()) return header_error(reader, "header tags");
+  if (response_header_is_flexible(key, version) && !reader.skip_tagged_fields())
+    return header_error(reader, "header tags");
   return correlation_id;
 }
 
-void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::int32_t correlation_id) {
+void encode_response_header(Encoder& encoder, ApiKey key, Version version,
+                            std::int32_t correlation_id) {
   encoder.integer(correlation_id);
   if (response_header_is_flexible(key, version)) encoder.uvarint(0);
 }
 
-std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type, const void* message) {
+std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type,
+                                 const void* message) {
   Encoder encoder;
   encoder.integer(std::int32_t{0});
   encode_request_header(encoder, header);
@@ -105,8 +109,8 @@ std::vector<Slice> request_frame(const RequestHeader& header, const WireType& ty
   return finish_frame(std::move(encoder));
 }
 
-std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version, const WireType& type,
-                                  const void* message, Pause pause) {
+std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version,
+                                  const WireType& type, const void* message, Pause pause) {
   Encoder encoder;
   encoder.set_pause(pause);
   encoder.integer(std::int32_t{0});

@@ -44,25 +44,30 @@ Result<RequestHeader> decode_request_header(codec::Reader& reader);
 
 void encode_request_header(Encoder& encoder, const RequestHeader& header);
 
-/// Reads a response's header. Returns: the correlation id. Requires: `key` and `version` are in `apis`.
+/// Reads a response's header. Returns: the correlation id. Requires: `key` and `version` are in
+/// `apis`.
 Result<std::int32_t> decode_response_header(codec::Reader& reader, ApiKey key, Version version);
 
-void encode_response_header(Encoder& encoder, ApiKey key, Version version, std::int32_t correlation_id);
+void encode_response_header(Encoder& encoder, ApiKey key, Version version,
+                            std::int32_t correlation_id);
 
 /// These functions build whole frames, including the length. `message` points to an object of
 /// `type`.
-std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type, const void* message);
-std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version, const WireType& type,
-                                  const void* message, Pause pause);
+std::vector<Slice> request_frame(const RequestHeader& header, const WireType& type,
+                                 const void* message);
+std::vector<Slice> response_frame(ApiKey key, std::int32_t correlation_id, Version version,
+                                  const WireType& type, const void* message, Pause pause);
 
 template <class M>
-std::vector<Slice> request_frame(std::int32_t correlation_id, std::optional<std::string> client_id, Version version,
-                                 const M& message) {
-  return request_frame({M::api_key, version, correlation_id, std::move(client_id)}, wire_type<M>(), &message);
+std::vector<Slice> request_frame(std::int32_t correlation_id, std::optional<std::string> client_id,
+                                 Version version, const M& message) {
+  return request_frame({M::api_key, version, correlation_id, std::move(client_id)}, wire_type<M>(),
+                       &message);
 }
 
 template <class M>
-std::vector<Slice> response_frame(std::int32_t correlation_id, Version version, const M& message, Pause pause = no_pause) {
+std::vector<Slice> response_frame(std::int32_t correlation_id, Version version, const M& message,
+                                  Pause pause = no_pause) {
   return response_frame(M::api_key, correlation_id, version, wire_type<M>(), &message, pause);
 }
 

@@ -22,7 +22,8 @@ struct MarkerRecord {
   bool operator==(const MarkerRecord&) const = default;
 };
 
-BatchView marker_batch(std::int64_t producer_id, std::int16_t producer_epoch, const MarkerRecord& marker, std::int64_t now_ms);
+BatchView marker_batch(std::int64_t producer_id, std::int16_t producer_epoch,
+                       const MarkerRecord& marker, std::int64_t now_ms);
 
 /// `records` holds the bytes after the header of a control batch. Returns nothing if they do not
 /// begin with the record of a marker.
@@ -30,7 +31,8 @@ std::optional<MarkerRecord> read_marker_record(Bytes records);
 
 /// Returns nothing if the batch is not a marker, or is a marker that compaction has emptied.
 inline std::optional<MarkerRecord> read_marker(const BatchView& batch) {
-  return batch.is_control() ? read_marker_record(batch.bytes().bytes().subspan(batch_header_bytes)) : std::nullopt;
+  return batch.is_control() ? read_marker_record(batch.bytes().bytes().subspan(batch_header_bytes))
+                            : std::nullopt;
 }
 
 }  // namespace faultline::protocol

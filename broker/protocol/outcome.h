@@ -19,7 +19,7 @@ using protocol::ErrorCode;
 /// A record that causes its batch to be refused (KIP-467).
 struct BadRecord {
   std::int32_t index = 0;  // The index of the record in its batch.
-  std::string_view why;  // The reason, which must be a string literal.
+  std::string_view why;    // The reason, which must be a string literal.
 };
 
 struct ApiError {
@@ -28,9 +28,11 @@ struct ApiError {
   std::vector<BadRecord> bad_records;
 
   ApiError() = default;
-  ApiError(ErrorCode error_code, std::string text = {}) : code(error_code), message(std::move(text)) {}
+  ApiError(ErrorCode error_code, std::string text = {})
+      : code(error_code), message(std::move(text)) {}
   /// The error for clients after a failure that no handler has foreseen.
-  explicit ApiError(const Error& error) : code(protocol::error_code_of(error.code)), message(error.detail) {}
+  explicit ApiError(const Error& error)
+      : code(protocol::error_code_of(error.code)), message(error.detail) {}
 };
 
 [[noreturn]] void missing_value(const ApiError& rejection, const char* file, int line);

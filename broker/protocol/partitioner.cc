@@ -21,7 +21,8 @@ std::uint32_t murmur2(Bytes bytes) {
   }
 
   if (!bytes.empty()) {
-    for (std::size_t i = bytes.size(); i > 0; --i) hash ^= std::uint32_t{bytes[i - 1]} << (8 * (i - 1));
+    for (std::size_t i = bytes.size(); i > 0; --i)
+      hash ^= std::uint32_t{bytes[i - 1]} << (8 * (i - 1));
     hash *= multiplier;
   }
 

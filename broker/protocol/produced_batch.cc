@@ -10,26 +10,32 @@ Error invalid(std::string detail) { return Error(Errc::malformed, std::move(deta
 
 Result<> check_header(const BatchView& batch, const ProduceRules& rules) {
   if (batch.size() > rules.batch_bytes_max) {
-    return Error(Errc::too_large,
-                 "batch of " + std::to_string(batch.size()) + " bytes, at most " + std::to_string(rules.batch_bytes_max));
+    return Error(Errc::too_large, "batch of " + std::to_string(batch.size()) + " bytes, at most " +
+                                      std::to_string(rules.batch_bytes_max));
   }
   if (!batch.crc_matches()) return Error(Errc::corrupt, "batch: checksum does not match");
-  if (batch.codec() > Codec::zstd) return Error(Errc::unsupported, "codec " + std::to_string(batch.attributes() & 7));
-  if (batch.codec() == Codec::zstd && !rules.zstd_allowed) return Error(Errc::unsupported, "zstd needs Produce version 7");
+  if (batch.codec() > Codec::zstd)
+    return Error(Errc::unsupported, "codec " + std::to_string(batch.attributes() & 7));
+  if (batch.codec() == Codec::zstd && !rules.zstd_allowed)
+    return Error(Errc::unsupported, "zstd needs Produce version 7");
 
   if (batch.is_control()) return invalid("clients do not write control batches");
   if (batch.has_delete_horizon()) return invalid("clients do not set a delete horizon");
   if (batch.is_purged()) return invalid("clients do not set bit 14 of the attributes");
 
-  if (batch.is_transactional() && !batch.has_producer_id()) return invalid("transactional batch without a producer id");
-  if (batch.producer_id() < no_producer_id) return invalid("producer id " + std::to_string(batch.producer_id()));
-  if (batch.has_producer_id() && batch.producer_epoch() < 0) return invalid("producer id without an epoch");
-  if (batch.has_producer_id() && batch.base_sequence() < 0) return invalid("producer id without a sequence");
+  if (batch.is_transactional() && !batch.has_producer_id())
+    return invalid("transactional batch without a producer id");
+  if (batch.producer_id() < no_producer_id)
+    return invalid("producer id " + std::to_string(batch.producer_id()));
+  if (batch.has_producer_id() && batch.producer_epoch() < 0)
+    return invalid("producer id without an epoch");
+  if (batch.has_producer_id() && batch.base_sequence() < 0)
+    return invalid("producer id without a sequence");
 
   if (batch.count() <= 0) return invalid("batch of " + std::to_string(batch.count()) + " records");
   if (batch.last_offset_delta() != batch.count() - 1) {
-    return invalid("last offset delta " + std::to_string(batch.last_offset_delta()) + " of " + std::to_string(batch.count()) +
-                   " records");
+    return invalid("last offset delta " + std::to_string(batch.last_offset_delta()) + " of " +
+                   std::to_string(batch.count()) + " records");
   }
   return {};
 }
@@ -46,26 +52,35 @@ Result<> check_headers(RawRecord& record, Pause pause) {
 
 /// As in Kafka, a single bad timestamp makes INVALID_TIMESTAMP the error of the whole batch.
 void note_bad_record(std::optional<ApiError>& rejection, ErrorCode code, BadRecord record) {
-  if (!rejection) rejection.emplace(code, "record " + std::to_string(record.index) + ": " + std::string(record.why));
+  if (!rejection)
+    rejection.emplace(code,
+                      "record " + std::to_string(record.index) + ": " + std::string(record.why));
   if (code == ErrorCode::invalid_timestamp) rejection->code = code;
   if (rejection->bad_records.size() < bad_records_max) rejection->bad_records.push_back(record);
 }
 
-Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const ProduceRules& rules) {
+Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
+                                    const ProduceRules& rules) {
   std::int64_t max_timestamp = INT64_MIN;
   std::optional<ApiError> rejection;
-  const std::size_t record_bytes_max = batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
-  RawRecord record;  // This object is reused, because clearing it for each record would cost more than reading the record.
+  const std::size_t record_bytes_max =
+      batch.codec() == Codec::none ? SIZE_MAX : rules.compressed_record_bytes_max;
+  // This object is reused, because clearing it for each record would cost more than reading the
+  // record.
+  RawRecord record;
   const std::int32_t count = batch.count();
   const std::int64_t base_timestamp = batch.base_timestamp();
 
   for (std::int32_t i = 0; i < count; ++i) {
     const std::size_t bytes_before = records.size();
     if ((i + 1) % records_per_slice == 0) rules.pause();
-    if (!read_raw_record(records, record)) return invalid("record " + std::to_string(i) + " is cut or malformed");
-    if (bytes_before - records.size() > record_bytes_max) return invalid("a record exceeds max.decompressed.message.bytes");
+    if (!read_raw_record(records, record))
+      return invalid("record " + std::to_string(i) + " is cut or malformed");
+    if (bytes_before - records.size() > record_bytes_max)
+      return invalid("a record exceeds max.decompressed.message.bytes");
     if (record.offset_delta != i)
-      return invalid("record " + std::to_string(i) + " has offset delta " + std::to_string(record.offset_delta));
+      return invalid("record " + std::to_string(i) + " has offset delta " +
+                     std::to_string(record.offset_delta));
     if (record.header_count > 0) TRY(check_headers(record, rules.pause));
 
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
@@ -73,9 +88,11 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
     if (rules.keys_required && !record.key.has_value()) {
       note_bad_record(rejection, ErrorCode::invalid_record, {i, "a compacted topic needs a key"});
     } else if (timestamp > rules.timestamp_max) {
-      note_bad_record(rejection, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.after.max.ms"});
+      note_bad_record(rejection, ErrorCode::invalid_timestamp,
+                      {i, "the timestamp is beyond message.timestamp.after.max.ms"});
     } else if (timestamp < rules.timestamp_min && timestamp != no_timestamp) {
-      note_bad_record(rejection, ErrorCode::invalid_timestamp, {i, "the timestamp is beyond message.timestamp.before.max.ms"});
+      note_bad_record(rejection, ErrorCode::invalid_timestamp,
+                      {i, "the timestamp is beyond message.timestamp.before.max.ms"});
     }
   }
 
@@ -85,13 +102,15 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records, const
 
 /// Returns `batch` compressed with the topic's codec. `plain` holds the batch's decompressed
 /// records. Makes one pass over `plain`, with pauses.
-Result<BatchView> recompress(const BatchView& batch, const Slice& plain, const ProduceRules& rules) {
+Result<BatchView> recompress(const BatchView& batch, const Slice& plain,
+                             const ProduceRules& rules) {
   const Codec wanted = rules.stored_as.value_or(batch.codec());
   if (wanted == batch.codec()) return batch;
   Slice stored = plain;
   if (wanted != Codec::none) stored = TRY(compress(wanted, plain, rules.pause));
   if (batch_header_bytes + stored.size() > rules.batch_bytes_max) {
-    return Error(Errc::too_large, "with the topic's compression.type the batch exceeds max.message.bytes");
+    return Error(Errc::too_large,
+                 "with the topic's compression.type the batch exceeds max.message.bytes");
   }
   return batch.with_records(wanted, stored);
 }
@@ -104,11 +123,13 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   const BatchView& batch = *parsed;
   if (batch.size() != records.size()) {
     const Result<std::size_t> next = claimed_batch_size(records.bytes().subspan(batch.size()));
-    if (next && *next <= records.size() - batch.size()) return invalid("more than one batch for a partition");
+    if (next && *next <= records.size() - batch.size())
+      return invalid("more than one batch for a partition");
   }
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
-  if (batch.codec() != Codec::none) plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
+  if (batch.codec() != Codec::none)
+    plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
   ProducedBatch produced = TRY(check_records(batch, plain, rules));
   produced.batch = TRY(recompress(batch, plain, rules));
   return produced;

@@ -20,11 +20,15 @@ namespace faultline::protocol {
 inline constexpr std::size_t bad_records_max = 10'000;
 
 struct ProduceRules {
-  std::size_t batch_bytes_max = 1048588;  // The size limit of the batch as stored (max.message.bytes).
-  std::optional<Codec> stored_as = std::nullopt;  // The codec for stored batches (compression.type). Without a value, the producer's codec is kept.
+  /// The size limit of the batch as stored (max.message.bytes).
+  std::size_t batch_bytes_max = 1048588;
+  /// The codec for stored batches (compression.type). Without a value, the producer's codec is
+  /// kept.
+  std::optional<Codec> stored_as = std::nullopt;
   std::size_t compressed_record_bytes_max = SIZE_MAX;  // max.decompressed.message.bytes
-  bool keys_required = false;  // A compacted topic requires keys.
-  std::int64_t timestamp_min = INT64_MIN;  // This limit applies to each record that has a timestamp.
+  bool keys_required = false;                          // A compacted topic requires keys.
+  /// This limit applies to each record that has a timestamp.
+  std::int64_t timestamp_min = INT64_MIN;
   std::int64_t timestamp_max = INT64_MAX;
   bool zstd_allowed = true;  // Produce allows zstd from version 7.
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
@@ -33,19 +37,23 @@ struct ProduceRules {
 
 struct ProducedBatch {
   BatchView batch;  // The batch in the form in which it will be stored.
-  std::int64_t max_timestamp;  // This value is computed from the records, because the header's value may be wrong.
+  /// This value is computed from the records, because the header's value may be wrong.
+  std::int64_t max_timestamp;
   /// Set if records lack a required key or have a timestamp out of bounds. The caller must still
   /// give a duplicate the same response as the original, because the clock and the settings may
   /// have changed in between.
   std::optional<ApiError> rejection;
 };
 
-/// Checks the `records` of one partition in a produce request: exactly one whole batch of version 2, its checksum, no control
-/// batch, a sequence if there is a producer id, as many records as it says with offsets 0, 1, 2, ..., and the rules.
-/// As in Kafka, bytes after the batch are dropped, unless they are another batch.
+/// Checks the `records` of one partition in a produce request: exactly one whole batch of version
+/// 2, its checksum, no control batch, a sequence if there is a producer id, as many records as it
+/// says with offsets 0, 1, 2, ..., and the rules. As in Kafka, bytes after the batch are dropped,
+/// unless they are another batch.
 ///
-/// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client may send; corrupt: checksum;
-///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its compression.
+/// Errors: produce_error_code says what each becomes. malformed: not a batch, or one that no client
+/// may send; corrupt: checksum;
+///         too_large: the batch, or what it is decompressed or recompressed to; unsupported: its
+///         compression.
 Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& rules);
 
 /// Returns the error code for a client whose batch was refused with `code`.

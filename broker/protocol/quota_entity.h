@@ -24,7 +24,8 @@ struct QuotaEntityPart {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("entity_type", &Self::entity_type), field("entity_name", &Self::entity_name));
+    return field_list(field("entity_type", &Self::entity_type),
+                      field("entity_name", &Self::entity_name));
   }
 };
 

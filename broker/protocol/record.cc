@@ -7,7 +7,8 @@
 namespace faultline::protocol {
 namespace {
 
-/// Reads the varints and byte strings of one record. Do not use it after a call that has returned false.
+/// Reads the varints and byte strings of one record. Do not use it after a call that has returned
+/// false.
 class Cursor {
  public:
   explicit Cursor(Bytes bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
@@ -56,7 +57,9 @@ class Cursor {
 
 constexpr std::size_t header_bytes_min = 2;  // The smallest header has an empty key and no value.
 
-Error malformed(std::int32_t record) { return Error(Errc::malformed, "record " + std::to_string(record)); }
+Error malformed(std::int32_t record) {
+  return Error(Errc::malformed, "record " + std::to_string(record));
+}
 
 }  // namespace
 
@@ -70,11 +73,13 @@ bool read_raw_record(Bytes& bytes, RawRecord& record) {
 
   Cursor cursor(body);
   const bool whole = cursor.skip_byte() &&  // No record attributes are defined.
-                     cursor.integer(record.timestamp_delta) && cursor.small_integer(record.offset_delta) &&
-                     cursor.nullable(record.key) && cursor.nullable(record.value) && cursor.small_integer(record.header_count);
+                     cursor.integer(record.timestamp_delta) &&
+                     cursor.small_integer(record.offset_delta) && cursor.nullable(record.key) &&
+                     cursor.nullable(record.value) && cursor.small_integer(record.header_count);
   if (!whole || record.header_count < 0) return false;
   record.headers = cursor.rest();
-  return static_cast<std::size_t>(record.header_count) <= record.headers.size() / header_bytes_min &&
+  return static_cast<std::size_t>(record.header_count) <=
+             record.headers.size() / header_bytes_min &&
          (record.header_count > 0 || record.headers.empty());
 }
 
@@ -88,9 +93,11 @@ bool read_raw_header(Bytes& bytes, RawHeader& header) {
   return true;
 }
 
-Result<RecordIterator> RecordIterator::open(const BatchView& batch, std::size_t decompressed_bytes_max, Pause pause) {
+Result<RecordIterator> RecordIterator::open(const BatchView& batch,
+                                            std::size_t decompressed_bytes_max, Pause pause) {
   if (batch.codec() == Codec::none) return RecordIterator(batch, batch.records());
-  return RecordIterator(batch, TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max, pause)));
+  return RecordIterator(
+      batch, TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max, pause)));
 }
 
 Result<bool> RecordIterator::next(RawRecord& record) {
@@ -130,7 +137,8 @@ Result<bool> RecordIterator::next(Record& record) {
   return true;
 }
 
-Result<std::vector<Record>> read_records(const BatchView& batch, std::size_t decompressed_bytes_max) {
+Result<std::vector<Record>> read_records(const BatchView& batch,
+                                         std::size_t decompressed_bytes_max) {
   RecordIterator records = TRY(RecordIterator::open(batch, decompressed_bytes_max));
   std::vector<Record> result;
   for (Record record; TRY(records.next(record));) result.push_back(std::move(record));

@@ -53,7 +53,8 @@ struct RawHeader {
   std::optional<Bytes> value;
 };
 
-/// Takes a record from the front of `bytes`. Returns: whether there was one, with all of its lengths inside it.
+/// Takes a record from the front of `bytes`. Returns: whether there was one, with all of its
+/// lengths inside it.
 bool read_raw_record(Bytes& bytes, RawRecord& record);
 
 /// Takes a header from the front of `bytes`. Returns: whether there was one.
@@ -64,12 +65,15 @@ class RecordIterator {
   /// Decompresses at once. The records share the batch's bytes, or the decompressed ones.
   ///
   /// Errors: as decompress().
-  static Result<RecordIterator> open(const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default,
-                                     Pause pause = no_pause);
+  static Result<RecordIterator> open(
+      const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default,
+      Pause pause = no_pause);
 
-  /// Puts the next record into `record`, whose memory it uses again. Returns: whether there was one.
+  /// Puts the next record into `record`, whose memory it uses again. Returns: whether there was
+  /// one.
   ///
-  /// Errors: malformed, also when the batch holds more or less than it counts. No further calls after an error.
+  /// Errors: malformed, also when the batch holds more or less than it counts. No further calls
+  /// after an error.
   Result<bool> next(Record& record);
   /// Like next(Record&), but does not copy the record's bytes. It does not detect errors in
   /// headers.
@@ -93,7 +97,7 @@ class RecordIterator {
 };
 
 /// Returns all records of a batch. Errors: as RecordIterator.
-Result<std::vector<Record>> read_records(const BatchView& batch,
-                                         std::size_t decompressed_bytes_max = decompressed_bytes_max_default);
+Result<std::vector<Record>> read_records(
+    const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default);
 
 }  // namespace faultline::protocol

@@ -1,9 +1,10 @@
-// Record batches, version 2: the unit that is produced, stored, replicated and fetched. docs/internals/formats/record-batch.md
-// has the layout.
+// Record batches, version 2: the unit that is produced, stored, replicated and fetched.
+// docs/internals/formats/record-batch.md has the layout.
 //
-// A batch is not rebuilt on its way through the broker, unless its topic asks for another codec. BatchView reads the header in
-// place. The leader writes base offset and leader epoch into the received bytes, outside the checksum. Only a topic with append
-// timestamps needs a new checksum. The broker reads the records only to check them.
+// A batch is not rebuilt on its way through the broker, unless its topic asks for another codec.
+// BatchView reads the header in place. The leader writes base offset and leader epoch into the
+// received bytes, outside the checksum. Only a topic with append timestamps needs a new checksum.
+// The broker reads the records only to check them.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,8 @@ inline constexpr std::size_t batch_header_bytes = 61;
 inline constexpr std::int64_t no_timestamp = -1;
 inline constexpr std::int64_t no_producer_id = -1;
 
-// Attributes that only compaction sets. The second is this program's own; Kafka's clients ignore it.
+// Attributes that only compaction sets. The second is this program's own; Kafka's clients ignore
+// it.
 inline constexpr unsigned delete_horizon_bit = 1 << 6;
 inline constexpr unsigned purged_bit = 1 << 14;
 
@@ -43,7 +45,8 @@ class BatchView {
   /// Parses the batch at the front of `bytes`. More bytes may follow the batch.
   ///
   /// Checks only that it is whole and of version 2; not the checksum, not the records.
-  /// Errors: truncated if `bytes` ends inside it; malformed if its length cannot be; unsupported for another version ("magic").
+  /// Errors: truncated if `bytes` ends inside it; malformed if its length cannot be; unsupported
+  /// for another version ("magic").
   static Result<BatchView> parse(const Slice& bytes);
 
   /// Returns the size including the header.
@@ -85,7 +88,8 @@ class BatchView {
   /// Whether the checksum over everything from the attributes on is right.
   bool crc_matches() const { return crc() == computed_crc(); }
 
-  /// A new batch with this header and `stored` for its records, which are compressed with `stored_as`.
+  /// A new batch with this header and `stored` for its records, which are compressed with
+  /// `stored_as`.
   BatchView with_records(Codec stored_as, Bytes stored) const;
   /// Returns a header for the same records, with the given attribute bits cleared.
   Slice header_without(unsigned attribute_bits) const;
@@ -95,8 +99,8 @@ class BatchView {
 
   /// Assigns offset and epoch; both lie outside the checksum.
   void stamp(std::int64_t base_offset, std::int32_t leader_epoch) const;
-  /// Sets type and greatest timestamp, and the checksum if that changed anything. With log_append_time, `max_timestamp` becomes
-  /// the timestamp of every record.
+  /// Sets type and greatest timestamp, and the checksum if that changed anything. With
+  /// log_append_time, `max_timestamp` becomes the timestamp of every record.
   void set_timestamps(TimestampType type, std::int64_t max_timestamp) const;
 
  private:
@@ -113,10 +117,12 @@ class BatchView {
 
 /// Returns the size that the first batch in `bytes` claims to have, including its header.
 ///
-/// Errors: truncated if fewer than batch_prefix_bytes are there; malformed if no batch can be that long.
+/// Errors: truncated if fewer than batch_prefix_bytes are there; malformed if no batch can be that
+/// long.
 Result<std::size_t> claimed_batch_size(Bytes bytes);
 
-/// Walks over batches that lie one after the other, as in a segment, a fetch response or a produce request.
+/// Walks over batches that lie one after the other, as in a segment, a fetch response or a produce
+/// request.
 class BatchIterator {
  public:
   explicit BatchIterator(Slice bytes) : rest_(std::move(bytes)) {}

@@ -1,4 +1,5 @@
-// The four ways in which a listener protects its connections: with or without TLS, with or without a SASL login.
+// The four ways in which a listener protects its connections: with or without TLS, with or without
+// a SASL login.
 #pragma once
 
 #include <array>
@@ -9,9 +10,15 @@
 namespace faultline::protocol {
 
 /// Numbers of the protocol (org.apache.kafka.common.security.auth.SecurityProtocol).
-enum class SecurityProtocol : std::int16_t { plaintext = 0, ssl = 1, sasl_plaintext = 2, sasl_ssl = 3 };
+enum class SecurityProtocol : std::int16_t {
+  plaintext = 0,
+  ssl = 1,
+  sasl_plaintext = 2,
+  sasl_ssl = 3
+};
 
-inline constexpr std::array<std::string_view, 4> security_protocol_names{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
+inline constexpr std::array<std::string_view, 4> security_protocol_names{
+    "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
 
 constexpr bool uses_tls(SecurityProtocol protocol) {
   return protocol == SecurityProtocol::ssl || protocol == SecurityProtocol::sasl_ssl;

@@ -31,7 +31,8 @@ std::optional<Groups> parse_ipv6(std::string_view text) {
   const std::size_t gap = text.find("::");
   const bool has_gap = gap != std::string_view::npos;
   std::optional<Groups> front = parse_groups(text.substr(0, gap), ':', 16, 0xffff);
-  const std::optional<Groups> back = parse_groups(has_gap ? text.substr(gap + 2) : "", ':', 16, 0xffff);
+  const std::optional<Groups> back =
+      parse_groups(has_gap ? text.substr(gap + 2) : "", ':', 16, 0xffff);
   if (!front || !back) return std::nullopt;
   const std::size_t given = front->size() + back->size();
   if (has_gap ? given >= group_count : given != group_count) return std::nullopt;
@@ -46,7 +47,8 @@ std::optional<std::string> canonical_address(std::string_view text) {
   constexpr std::size_t letters_max = 45;
   constexpr std::string_view mapped = "::ffff:";
   if (text.size() > letters_max) return std::nullopt;
-  const std::optional<Groups> bytes = parse_groups(text.starts_with(mapped) ? text.substr(mapped.size()) : text, '.', 10, 0xff);
+  const std::optional<Groups> bytes =
+      parse_groups(text.starts_with(mapped) ? text.substr(mapped.size()) : text, '.', 10, 0xff);
   if (bytes && bytes->size() == 4) return fmt::format("{}", fmt::join(*bytes, "."));
   const std::optional<Groups> groups = parse_ipv6(text);
   if (!groups) return std::nullopt;

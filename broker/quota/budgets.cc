@@ -10,7 +10,9 @@ namespace {
 constexpr int checks_per_name = 8;
 
 metadata::QuotaEntity copy_of(const metadata::QuotaEntityView& view) {
-  const auto name = [&](std::size_t part) { return metadata::QuotaName{view[part].first, std::string(view[part].second)}; };
+  const auto name = [&](std::size_t part) {
+    return metadata::QuotaName{view[part].first, std::string(view[part].second)};
+  };
   return {name(0), name(1), name(2)};
 }
 

@@ -19,7 +19,8 @@ using Component = protocol::DescribeClientQuotasRequest::Component;
 
 // The quota keys, indexed by QuotaKind.
 constexpr std::array<std::string_view, metadata::quota_kind_count> quota_keys{
-    "producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate"};
+    "producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate",
+    "connection_creation_rate"};
 
 struct EntityType {
   std::string_view name;
@@ -42,7 +43,8 @@ Outcome<QuotaName*> free_part(QuotaEntity& entity, std::string_view type, ErrorC
   const auto found = std::ranges::find(entity_types, type, &EntityType::name);
   if (found == entity_types.end()) {
     return ApiError(if_unknown,
-                    fmt::format("expected the entity type user, client-id or ip, got '{}'", type.substr(0, quoted_bytes_max)));
+                    fmt::format("expected the entity type user, client-id or ip, got '{}'",
+                                type.substr(0, quoted_bytes_max)));
   }
   QuotaName& part = entity.*found->part;
   if (is_there(part)) return invalid(fmt::format("the entity type {} is named twice", type));
@@ -57,16 +59,20 @@ Outcome<> check_combination(const QuotaEntity& entity) {
 Outcome<QuotaKind> parse_kind(std::string_view key, const QuotaEntity& entity) {
   const auto found = std::ranges::find(quota_keys, key);
   if (found == quota_keys.end())
-    return invalid(fmt::format("expected one of {}, got '{}'", fmt::join(quota_keys, ", "), key.substr(0, quoted_bytes_max)));
+    return invalid(fmt::format("expected one of {}, got '{}'", fmt::join(quota_keys, ", "),
+                               key.substr(0, quoted_bytes_max)));
   const auto kind = static_cast<QuotaKind>(found - quota_keys.begin());
   const bool is_of_ip = kind == QuotaKind::connection_creation_rate;
   if (is_of_ip == is_there(entity.ip)) return kind;
-  return invalid(fmt::format("{} is a quota of {}", key, is_of_ip ? "an ip" : "a user or a client id"));
+  return invalid(
+      fmt::format("{} is a quota of {}", key, is_of_ip ? "an ip" : "a user or a client id"));
 }
 
 Outcome<> check_value(QuotaKind kind, std::string_view key, double value) {
-  if (!std::isfinite(value) || value <= 0) return invalid(fmt::format("{}: expected a number above 0, got {}", key, value));
-  if (kind == QuotaKind::request_percentage || kind == QuotaKind::controller_mutation_rate) return {};
+  if (!std::isfinite(value) || value <= 0)
+    return invalid(fmt::format("{}: expected a number above 0, got {}", key, value));
+  if (kind == QuotaKind::request_percentage || kind == QuotaKind::controller_mutation_rate)
+    return {};
   const double most = kind == QuotaKind::connection_creation_rate ? INT32_MAX : 0x1p63;
   if (value == std::floor(value) && value <= most) return {};
   return invalid(fmt::format("{}: expected a whole number up to {:.0f}, got {}", key, most, value));
@@ -79,11 +85,13 @@ Outcome<QuotaName> parse_match(const Component& component) {
   const QuotaMatch match = component.match_type;
   if (match != QuotaMatch::exact && match != QuotaMatch::by_default && match != QuotaMatch::any)
     return invalid(fmt::format("there is no match type {}", static_cast<int>(match)));
-  if (component.match.has_value() != (match == QuotaMatch::exact)) return invalid("an exact match has a name, and no other has");
+  if (component.match.has_value() != (match == QuotaMatch::exact))
+    return invalid("an exact match has a name, and no other has");
   if (match == QuotaMatch::any) return any_name;
   if (match == QuotaMatch::by_default) return QuotaName{QuotaScope::by_default};
   const bool is_ip = component.entity_type == protocol::ip_entity;
-  return QuotaName{QuotaScope::named, is_ip ? canonical_address(*component.match).value_or("") : *component.match};
+  return QuotaName{QuotaScope::named,
+                   is_ip ? canonical_address(*component.match).value_or("") : *component.match};
 }
 
 bool matches(const QuotaEntity& entity, const QuotaEntity& filter, bool strict) {
@@ -99,7 +107,8 @@ std::vector<protocol::QuotaEntityPart> parts_of(const QuotaEntity& entity) {
   for (const EntityType& type : entity_types) {
     const QuotaName& part = entity.*type.part;
     if (is_there(part))
-      parts.push_back({std::string(type.name), part.scope == QuotaScope::named ? std::optional(part.name) : std::nullopt});
+      parts.push_back({std::string(type.name),
+                       part.scope == QuotaScope::named ? std::optional(part.name) : std::nullopt});
   }
   return parts;
 }
@@ -112,23 +121,28 @@ Outcome<QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& 
   for (const auto& [type, name] : parts) {
     QuotaName* const part = TRY(free_part(entity, type, ErrorCode::invalid_request));
     // Version 0 of the response cannot hold a longer name.
-    if (name && (name->empty() || name->size() > INT16_MAX)) return invalid(fmt::format("the {} is empty or too long", type));
+    if (name && (name->empty() || name->size() > INT16_MAX))
+      return invalid(fmt::format("the {} is empty or too long", type));
     *part = name ? QuotaName{QuotaScope::named, *name} : QuotaName{QuotaScope::by_default};
   }
   TRY(check_combination(entity));
   if (entity.ip.scope != QuotaScope::named) return entity;
   const std::optional<std::string> address = canonical_address(entity.ip.name);
-  if (!address) return invalid(fmt::format("expected an IP address, got '{}'", entity.ip.name.substr(0, quoted_bytes_max)));
+  if (!address)
+    return invalid(fmt::format("expected an IP address, got '{}'",
+                               entity.ip.name.substr(0, quoted_bytes_max)));
   entity.ip.name = *address;
   return entity;
 }
 
-Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(const protocol::AlterClientQuotasRequest::Entry& entry) {
+Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(
+    const protocol::AlterClientQuotasRequest::Entry& entry) {
   const QuotaEntity entity = TRY(parse_entity(entry.entity));
   std::vector<metadata::ClientQuotaRecord> records;
   for (const auto& op : entry.ops) {
     const QuotaKind kind = TRY(parse_kind(op.key, entity));
-    if (std::ranges::count(records, kind, &metadata::ClientQuotaRecord::kind) > 0) return invalid(op.key + " is named twice");
+    if (std::ranges::count(records, kind, &metadata::ClientQuotaRecord::kind) > 0)
+      return invalid(op.key + " is named twice");
     if (!op.remove) TRY(check_value(kind, op.key, op.value));
     records.push_back({kind, entity, op.remove ? 0 : op.value});
   }
@@ -140,13 +154,15 @@ Outcome<std::vector<protocol::DescribeClientQuotasResponse::Entry>> describe_quo
   using Entry = protocol::DescribeClientQuotasResponse::Entry;
   QuotaEntity wanted;
   for (const Component& component : filter.components) {
-    QuotaName* const part = TRY(free_part(wanted, component.entity_type, ErrorCode::unsupported_version));
+    QuotaName* const part =
+        TRY(free_part(wanted, component.entity_type, ErrorCode::unsupported_version));
     *part = TRY(parse_match(component));
   }
   TRY(check_combination(wanted));
 
   std::vector<Entry> entries;
-  std::map<metadata::QuotaEntityView, std::size_t> indexes;  // The values are indexes into `entries`.
+  // The values are indexes into `entries`.
+  std::map<metadata::QuotaEntityView, std::size_t> indexes;
   for (std::size_t kind = 0; kind < quotas.size(); ++kind) {
     for (const auto& [entity, value] : quotas[kind]) {
       if (!matches(entity, wanted, filter.strict)) continue;

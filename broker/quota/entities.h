@@ -1,4 +1,5 @@
-// Quotas as administrators name them: the checks of AlterClientQuotas, and the filter of DescribeClientQuotas (KIP-546).
+// Quotas as administrators name them: the checks of AlterClientQuotas, and the filter of
+// DescribeClientQuotas (KIP-546).
 #pragma once
 
 #include <vector>
@@ -10,13 +11,14 @@
 
 namespace faultline::quota {
 
-/// Errors: INVALID_REQUEST: no part, an unknown or repeated type, an address beside another part, a name that is empty, too long
-/// or no address.
+/// Errors: INVALID_REQUEST: no part, an unknown or repeated type, an address beside another part, a
+/// name that is empty, too long or no address.
 Outcome<metadata::QuotaEntity> parse_entity(const std::vector<protocol::QuotaEntityPart>& parts);
 
 /// Returns one record for each operation. Errors: as parse_entity(); INVALID_REQUEST if a key is
 /// unknown, repeated or not valid for this entity, or if a value is not valid for its key.
-Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(const protocol::AlterClientQuotasRequest::Entry& entry);
+Outcome<std::vector<metadata::ClientQuotaRecord>> parse_changes(
+    const protocol::AlterClientQuotasRequest::Entry& entry);
 
 /// Returns the matching entities in a fixed order. Errors: UNSUPPORTED_VERSION for an unknown type,
 /// as in Kafka; INVALID_REQUEST.

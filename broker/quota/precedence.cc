@@ -6,10 +6,13 @@ namespace {
 using metadata::QuotaScope;
 using NameView = metadata::QuotaEntityView::value_type;
 
-constexpr std::array most_specific_first{QuotaScope::named, QuotaScope::by_default, QuotaScope::absent};
+constexpr std::array most_specific_first{QuotaScope::named, QuotaScope::by_default,
+                                         QuotaScope::absent};
 constexpr NameView no_name{QuotaScope::absent, {}};
 
-NameView as_entity(QuotaScope scope, std::string_view name) { return {scope, scope == QuotaScope::named ? name : ""}; }
+NameView as_entity(QuotaScope scope, std::string_view name) {
+  return {scope, scope == QuotaScope::named ? name : ""};
+}
 
 NameView as_owner(QuotaScope scope, std::string_view name) {
   return scope == QuotaScope::absent ? no_name : NameView{QuotaScope::named, name};
@@ -17,13 +20,16 @@ NameView as_owner(QuotaScope scope, std::string_view name) {
 
 }  // namespace
 
-std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user, std::string_view client_id) {
+std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user,
+                                    std::string_view client_id) {
   for (const QuotaScope of_user : most_specific_first) {
     for (const QuotaScope of_client : most_specific_first) {
-      const auto found =
-          quotas.find(metadata::QuotaEntityView{as_entity(of_user, user), as_entity(of_client, client_id), no_name});
+      const auto found = quotas.find(metadata::QuotaEntityView{
+          as_entity(of_user, user), as_entity(of_client, client_id), no_name});
       if (found != quotas.end())
-        return Rule{found->second, found->first, {as_owner(of_user, user), as_owner(of_client, client_id), no_name}};
+        return Rule{found->second,
+                    found->first,
+                    {as_owner(of_user, user), as_owner(of_client, client_id), no_name}};
     }
   }
   return std::nullopt;
@@ -31,8 +37,10 @@ std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::str
 
 std::optional<Rule> rule_for_address(const metadata::QuotaTable& quotas, std::string_view address) {
   for (const QuotaScope scope : {QuotaScope::named, QuotaScope::by_default}) {
-    const auto found = quotas.find(metadata::QuotaEntityView{no_name, no_name, as_entity(scope, address)});
-    if (found != quotas.end()) return Rule{found->second, found->first, {no_name, no_name, as_owner(scope, address)}};
+    const auto found =
+        quotas.find(metadata::QuotaEntityView{no_name, no_name, as_entity(scope, address)});
+    if (found != quotas.end())
+      return Rule{found->second, found->first, {no_name, no_name, as_owner(scope, address)}};
   }
   return std::nullopt;
 }

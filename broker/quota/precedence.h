@@ -25,7 +25,8 @@ struct Rule {
   metadata::QuotaEntityView owner;
 };
 
-std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user, std::string_view client_id);
+std::optional<Rule> rule_for_client(const metadata::QuotaTable& quotas, std::string_view user,
+                                    std::string_view client_id);
 std::optional<Rule> rule_for_address(const metadata::QuotaTable& quotas, std::string_view address);
 
 }  // namespace faultline::quota

@@ -13,13 +13,15 @@ constexpr std::int64_t ns_per_second = Duration(1s).count();
 /// for which a bucket remembers a charge.
 Duration scaled_time(std::int64_t a, std::int64_t b, const Limit& limit) {
   const Wide time = (static_cast<Wide>(a) * b + limit.rate - 1) / limit.rate;
-  return Duration(static_cast<std::int64_t>(std::min<Wide>(time, (limit.burst + limit.delay_max).count())));
+  return Duration(
+      static_cast<std::int64_t>(std::min<Wide>(time, (limit.burst + limit.delay_max).count())));
 }
 
 }  // namespace
 
 std::int64_t units_in(Duration time, const Limit& limit) {
-  return static_cast<std::int64_t>(std::min<Wide>(static_cast<Wide>(time.count()) * limit.rate / ns_per_second, INT64_MAX));
+  return static_cast<std::int64_t>(
+      std::min<Wide>(static_cast<Wide>(time.count()) * limit.rate / ns_per_second, INT64_MAX));
 }
 
 Duration TokenBucket::time_to_fill(Time now, const Limit& limit) const {

@@ -1,8 +1,9 @@
-// TokenBucket: how much of one quota is used. The bucket may go into debt: work is charged when its size is known, and the client
-// then waits until the debt is paid (KIP-599).
+// TokenBucket: how much of one quota is used. The bucket may go into debt: work is charged when its
+// size is known, and the client then waits until the debt is paid (KIP-599).
 //
-// The state is the time at which the bucket is full again (the generic cell rate algorithm, ITU-T I.371). So nothing ticks, and a
-// full bucket can be forgotten. All arithmetic is in integers, and rounds against the client.
+// The state is the time at which the bucket is full again (the generic cell rate algorithm, ITU-T
+// I.371). So nothing ticks, and a full bucket can be forgotten. All arithmetic is in integers, and
+// rounds against the client.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +15,16 @@ namespace faultline::quota {
 /// Requires: rate > 0; both durations are between 0 and a year.
 struct Limit {
   std::int64_t rate = 1;  // The rate in units per second.
-  Duration burst{};  // A full bucket holds the units that accumulate during this time.
-  Duration delay_max{};  // Debt that would take longer than this to repay is dropped.
+  Duration burst{};       // A full bucket holds the units that accumulate during this time.
+  Duration delay_max{};   // Debt that would take longer than this to repay is dropped.
 };
 
 /// Returns the number of units that `limit` allows in `time`, at most INT64_MAX. Requires: time >=
 /// 0.
 std::int64_t units_in(Duration time, const Limit& limit);
 
-/// The limit may differ from call to call: the units that are used stay, and are paid at the new rate from the next charge on.
+/// The limit may differ from call to call: the units that are used stay, and are paid at the new
+/// rate from the next charge on.
 /// Requires: `now` never goes back.
 class TokenBucket {
  public:

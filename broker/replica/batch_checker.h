@@ -16,12 +16,14 @@ class BatchChecker {
  public:
   /// May suspend. Errors: as check_produced; cancelled.
   Result<protocol::ProducedBatch> check(const Slice& records, protocol::ProduceRules rules) {
-    const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;  // The limit is lower if the batch may be recompressed, because compression takes far longer.
+    // The limit is lower if the batch may be recompressed, because compression takes far longer.
+    const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;
     if (permit_.available() == 0 && records.size() <= 2 * usual_bytes_max) {
       maybe_yield_before(static_cast<std::int64_t>(records.size()) * 2ns);
       protocol::ProduceRules usual = rules;
       usual.decompressed_bytes_max = usual_bytes_max;
-      if (Result<protocol::ProducedBatch> checked = protocol::check_produced(records, usual)) return checked;
+      if (Result<protocol::ProducedBatch> checked = protocol::check_produced(records, usual))
+        return checked;
     }
     TRY(permit_.acquire());
     const HeldPermits held(permit_, 1);

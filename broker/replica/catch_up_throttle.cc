@@ -10,7 +10,8 @@ void CatchUpThrottle::set_rate(std::int64_t bytes_per_second) {
 }
 
 void CatchUpThrottle::add_list(const Uuid& topic, std::string_view replicas) {
-  if (!replicas.empty()) lists_[topic] = ThrottledReplicas::parse(replicas).value_or(ThrottledReplicas());
+  if (!replicas.empty())
+    lists_[topic] = ThrottledReplicas::parse(replicas).value_or(ThrottledReplicas());
 }
 
 bool CatchUpThrottle::covers(const TopicIdPartition& partition) const {
@@ -28,7 +29,8 @@ void CatchUpThrottle::took(const TopicIdPartition& partition, std::int64_t bytes
   // Unused budget expires after one second. A response is smaller than 2 GiB, so the product does
   // not overflow.
   const Time from = std::max(free_at_, now - std::chrono::seconds(1));
-  free_at_ = after(from, std::chrono::nanoseconds(bytes * 1'000'000'000 / std::max<std::int64_t>(bytes_per_second_, 1)));
+  free_at_ = after(from, std::chrono::nanoseconds(bytes * 1'000'000'000 /
+                                                  std::max<std::int64_t>(bytes_per_second_, 1)));
 }
 
 }  // namespace faultline

@@ -24,7 +24,9 @@ class CatchUpThrottle {
   /// A throttle that is created with a limit applies to all replicas of broker `self`. Otherwise it
   /// applies only to the replicas that topics list.
   CatchUpThrottle(std::int32_t self, std::int64_t bytes_per_second)
-      : self_(self), covers_all_(bytes_per_second != no_limit), bytes_per_second_(bytes_per_second) {}
+      : self_(self),
+        covers_all_(bytes_per_second != no_limit),
+        bytes_per_second_(bytes_per_second) {}
 
   /// A changed rate starts with a full bucket, because the debt from a very low rate could last for
   /// days.

@@ -11,7 +11,10 @@
 namespace faultline {
 
 Cleaner::Cleaner(Env& env, const BrokerConfig& config, std::function<Partitions()> partitions)
-    : env_(env), config_(config), partitions_(std::move(partitions)), secrets_(env.random.stream("cleaner")) {}
+    : env_(env),
+      config_(config),
+      partitions_(std::move(partitions)),
+      secrets_(env.random.stream("cleaner")) {}
 
 Result<> Cleaner::run() {
   Time next_look = env_.clock.now();
@@ -21,7 +24,8 @@ Result<> Cleaner::run() {
     TRY(got_on ? yield() : sleep_until(next_look));
     const bool backed_off = env_.clock.now() >= next_look;
     if (backed_off) {
-      const std::chrono::milliseconds backoff(std::clamp<std::int64_t>(config_.log_cleaner_backoff_ms, 1, longest_ms));
+      const std::chrono::milliseconds backoff(
+          std::clamp<std::int64_t>(config_.log_cleaner_backoff_ms, 1, longest_ms));
       next_look = after(env_.clock.now(), backoff);
     }
     got_on = config_.log_cleaner_enable && work_off(find_due(backed_off));
@@ -31,11 +35,13 @@ Result<> Cleaner::run() {
 Cleaner::Queue Cleaner::find_due(bool with_failed) const {
   std::multimap<std::pair<compaction::Reason, std::int64_t>, std::weak_ptr<Partition>> by_urgency;
   for (const std::shared_ptr<Partition>& partition : partitions_()) {
-    if (!partition->may_compact() || (partition->compaction_progress().failure && !with_failed)) continue;
+    if (!partition->may_compact() || (partition->compaction_progress().failure && !with_failed))
+      continue;
     Compactor compactor = partition->compactor();
     compactor.close_overdue_segment();
     const compaction::Plan plan = compactor.plan();
-    if (plan.reason != compaction::Reason::none) by_urgency.emplace(std::pair(plan.reason, plan.dirty_ppm()), partition);
+    if (plan.reason != compaction::Reason::none)
+      by_urgency.emplace(std::pair(plan.reason, plan.dirty_ppm()), partition);
     maybe_yield();
   }
   Queue queue;
@@ -45,7 +51,8 @@ Cleaner::Queue Cleaner::find_due(bool with_failed) const {
 
 /// Returns: whether a pass has succeeded.
 bool Cleaner::work_off(Queue queue) {
-  const auto at_once = static_cast<std::int32_t>(std::min<std::int64_t>(config_.log_cleaner_threads, std::ssize(queue)));
+  const auto at_once = static_cast<std::int32_t>(
+      std::min<std::int64_t>(config_.log_cleaner_threads, std::ssize(queue)));
   bool got_on = false;
   TaskGroup workers(env_.tasks);
   for (std::int32_t i = 0; i < at_once; ++i) {
@@ -62,12 +69,16 @@ bool Cleaner::work_off(Queue queue) {
 }
 
 CompactorBudget Cleaner::next_budget(std::int32_t passes_at_once) {
-  const double rate = decimal_value(config_.log_cleaner_io_max_bytes_per_second).value() / passes_at_once;
+  const double rate =
+      decimal_value(config_.log_cleaner_io_max_bytes_per_second).value() / passes_at_once;
   CompactorBudget budget;
-  budget.map.bytes_max = static_cast<std::size_t>(config_.log_cleaner_dedupe_buffer_size / passes_at_once);
-  budget.map.load_percent = static_cast<std::size_t>(100 * decimal_value(config_.log_cleaner_io_buffer_load_factor).value());
+  budget.map.bytes_max =
+      static_cast<std::size_t>(config_.log_cleaner_dedupe_buffer_size / passes_at_once);
+  budget.map.load_percent = static_cast<std::size_t>(
+      100 * decimal_value(config_.log_cleaner_io_buffer_load_factor).value());
   for (std::uint64_t& half : budget.map.secret) half = secrets_.next();
-  budget.buffer_bytes = static_cast<std::size_t>(config_.log_cleaner_io_buffer_size / passes_at_once);
+  budget.buffer_bytes =
+      static_cast<std::size_t>(config_.log_cleaner_io_buffer_size / passes_at_once);
   budget.bytes_per_second = static_cast<std::int64_t>(std::clamp(rate, 1.0, 1e18));
   return budget;
 }

@@ -1,5 +1,6 @@
-// Cleaner: looks for the partitions of this broker whose logs are due for compaction, and compacts the most urgent ones first.
-// Each replica compacts its own log, whatever its role. A log that fails is tried again later, and does not stop the others.
+// Cleaner: looks for the partitions of this broker whose logs are due for compaction, and compacts
+// the most urgent ones first. Each replica compacts its own log, whatever its role. A log that
+// fails is tried again later, and does not stop the others.
 #pragma once
 
 #include <cstdint>

@@ -22,7 +22,8 @@ namespace faultline {
 
 class FollowerRole {
  public:
-  FollowerRole(const replication::Follower& rules, replication::BrokerId leader) : rules_(rules), leader_(leader) {}
+  FollowerRole(const replication::Follower& rules, replication::BrokerId leader)
+      : rules_(rules), leader_(leader) {}
 
   const replication::Follower& rules() const { return rules_; }
   replication::Follower& rules() { return rules_; }
@@ -32,7 +33,9 @@ class FollowerRole {
   /// Whether it can fetch again when a disk has done its work.
   bool waits_for_disk() const { return stage_ == Stage::storing || stage_ == Stage::cutting; }
   /// Returns when the follower may fetch, or no_deadline if it must wait for another event first.
-  Time fetch_due() const { return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline; }
+  Time fetch_due() const {
+    return fetching() && !rules_.awaits_metadata() ? not_before_ : no_deadline;
+  }
   /// Returns whether the leader's last response showed committed records above `log_end`.
   bool lacks_committed(std::int64_t log_end) const { return leader_watermark_ > log_end; }
 
@@ -45,7 +48,9 @@ class FollowerRole {
   /// The log has to become durable up to `end` before the next fetch.
   void begin_storing(std::int64_t end);
   /// Whether a full disk has made the log take back records that are being stored.
-  bool was_taken_back(const PartitionLog& log) const { return stage_ == Stage::storing && log.log_end() < stored_end_; }
+  bool was_taken_back(const PartitionLog& log) const {
+    return stage_ == Stage::storing && log.log_end() < stored_end_;
+  }
   /// The log has moved. Returns: whether everything is stored now.
   bool check_stored(const PartitionLog& log, Time now, Duration longest_pause);
   std::int64_t leader_watermark() const { return leader_watermark_; }
@@ -65,7 +70,8 @@ class FollowerRole {
   std::int64_t leader_watermark_ = 0;
   std::int64_t leader_start_ = 0;
   Time not_before_{};
-  Duration last_pause_{};  // The value is zero if there was no pause since records were last stored.
+  /// The value is zero if there was no pause since records were last stored.
+  Duration last_pause_{};
 };
 
 }  // namespace faultline

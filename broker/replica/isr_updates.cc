@@ -47,7 +47,8 @@ const Response::Topic::Partition* find(const Response& response, const TopicIdPa
 
 void IsrUpdates::submit(Partition& partition, const replication::IsrProposal& proposal) {
   for (const replication::IsrMember& member : proposal.isr) {
-    emit_event(env_.trace, MemberProposed{partition.name(), proposal.partition_epoch, member.broker_epoch});
+    emit_event(env_.trace,
+               MemberProposed{partition.name(), proposal.partition_epoch, member.broker_epoch});
   }
   pending_[partition.id()] = {partition.weak_from_this(), proposal};
   news_.set();
@@ -102,9 +103,11 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
     const std::shared_ptr<Partition> partition = pending.partition.lock();
     if (partition == nullptr) continue;
 
-    const Response::Topic::Partition* found = response.error_code == ErrorCode::none ? find(response, id) : nullptr;
+    const Response::Topic::Partition* found =
+        response.error_code == ErrorCode::none ? find(response, id) : nullptr;
     ErrorCode code = response.error_code;
-    if (code == ErrorCode::none) code = found != nullptr ? found->error_code : ErrorCode::unknown_server_error;
+    if (code == ErrorCode::none)
+      code = found != nullptr ? found->error_code : ErrorCode::unknown_server_error;
 
     IsrResponse result;
     result.number = pending.proposal.number;
@@ -120,8 +123,10 @@ bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repe
     }
 
     again |= result.kind == IsrResponse::Kind::retriable;
-    emit_event(env_.trace, IsrResponded{partition->name(), result.number, to_string(code), repeated});
-    partition->on_isr_response(pending.proposal.leader_epoch, result);  // This call may invoke submit() again.
+    emit_event(env_.trace,
+               IsrResponded{partition->name(), result.number, to_string(code), repeated});
+    // This call may invoke submit() again.
+    partition->on_isr_response(pending.proposal.leader_epoch, result);
   }
   return again;
 }

@@ -1,5 +1,5 @@
-// IsrUpdates: brings the leaders' proposals to the controller, all that are pending in one AlterPartition request, one request at
-// a time.
+// IsrUpdates: brings the leaders' proposals to the controller, all that are pending in one
+// AlterPartition request, one request at a time.
 //
 // The leader's rules decide what follows from a response (broker/replica/replication/isr.h); this
 // class only classifies the response. If no response arrives, the controller may still have

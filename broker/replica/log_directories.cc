@@ -13,8 +13,8 @@ namespace {
 constexpr TracePoint directory_offline{"node.directory_offline", TraceLevel::error};
 
 std::string path_of_note(const TopicIdPartition& log, const Uuid& directory) {
-  return std::string(placement_directory) + "/" + to_string(log.topic_id) + "." + std::to_string(log.partition) + "." +
-         to_string(directory);
+  return std::string(placement_directory) + "/" + to_string(log.topic_id) + "." +
+         std::to_string(log.partition) + "." + to_string(directory);
 }
 
 std::optional<std::pair<TopicIdPartition, Uuid>> parse_note(std::string_view name) {
@@ -25,7 +25,8 @@ std::optional<std::pair<TopicIdPartition, Uuid>> parse_note(std::string_view nam
   const Result<Uuid> directory = parse_uuid(name.substr(last + 1));
   std::int32_t index = 0;
   const auto [end, error] = std::from_chars(name.data() + first + 1, name.data() + last, index);
-  if (!topic || !directory || error != std::errc() || end != name.data() + last) return std::nullopt;
+  if (!topic || !directory || error != std::errc() || end != name.data() + last)
+    return std::nullopt;
   return std::pair(TopicIdPartition{*topic, index}, *directory);
 }
 
@@ -34,7 +35,8 @@ bool is_usable(const LogDirectory& directory) { return directory.takes_logs && !
 }  // namespace
 
 std::size_t LogDirectories::offline_count() const {
-  return static_cast<std::size_t>(std::ranges::count_if(all_, [](const LogDirectory& one) { return one.failure.has_value(); }));
+  return static_cast<std::size_t>(
+      std::ranges::count_if(all_, [](const LogDirectory& one) { return one.failure.has_value(); }));
 }
 
 bool LogDirectories::can_take_logs() const { return std::ranges::any_of(all_, is_usable); }
@@ -43,17 +45,19 @@ void LogDirectories::fail(LogDirectory& directory, const Error& why) {
   ENSURE(&directory != &first());
   if (directory.failure) return;
   directory.failure = why;
-  env_.trace.emit(
-      directory_offline,
-      {{"directory", directory.path},
-       {"why", to_string(why)},
-       {"effect", "its replicas are offline, and those in the other directories go on"},
-       {"remedy", "stop the broker; mount the disk again, or give a new one to `faultline format`; start the broker"}});
+  env_.trace.emit(directory_offline,
+                  {{"directory", directory.path},
+                   {"why", to_string(why)},
+                   {"effect", "its replicas are offline, and those in the other directories go on"},
+                   {"remedy",
+                    "stop the broker; mount the disk again, or give a new one to `faultline "
+                    "format`; start the broker"}});
   if (failure_listener_) failure_listener_();
 }
 
 Result<> LogDirectories::load() {
-  const Result<std::vector<DirectoryEntry>> entries = env_.disk.list(placement_directory, deadline());
+  const Result<std::vector<DirectoryEntry>> entries =
+      env_.disk.list(placement_directory, deadline());
   if (!entries) return entries.error() == Errc::not_found ? Result<>() : entries.error();
   for (const DirectoryEntry& entry : *entries) {
     if (const auto note = parse_note(entry.name)) notes_.insert(*note);
@@ -82,12 +86,14 @@ bool LogDirectories::is_offline(const TopicIdPartition& log) const {
   if (note == notes_.end()) return false;
   const auto named = std::ranges::find(all_, note->second, &LogDirectory::id);
   if (named != all_.end()) return named->failure.has_value();
-  return std::ranges::any_of(all_, [](const LogDirectory& one) { return one.failure && one.id.is_zero(); });
+  return std::ranges::any_of(
+      all_, [](const LogDirectory& one) { return one.failure && one.id.is_zero(); });
 }
 
 bool LogDirectories::lacks_directory() const {
-  return std::ranges::any_of(notes_,
-                             [&](const auto& note) { return std::ranges::count(all_, note.second, &LogDirectory::id) == 0; });
+  return std::ranges::any_of(notes_, [&](const auto& note) {
+    return std::ranges::count(all_, note.second, &LogDirectory::id) == 0;
+  });
 }
 
 LogDirectory* LogDirectories::home_of(const TopicIdPartition& log) const {
@@ -97,7 +103,8 @@ LogDirectory* LogDirectories::home_of(const TopicIdPartition& log) const {
 
 LogDirectory& LogDirectories::emptiest() {
   return *std::ranges::min_element(all_, {}, [](const LogDirectory& one) {
-    return std::tuple(!is_usable(one), !one.budget.suffices_for(DiskUse::produced, 0), one.log_count);
+    return std::tuple(!is_usable(one), !one.budget.suffices_for(DiskUse::produced, 0),
+                      one.log_count);
   });
 }
 
@@ -109,7 +116,8 @@ void LogDirectories::set_home(const TopicIdPartition& log, LogDirectory& directo
 Result<> LogDirectories::note_home(const TopicIdPartition& log) {
   const LogDirectory& home = *homes_.at(log);
   if (&home == &first()) return remove_note(log);
-  if (!has_placement_directory_) TRY(create_directories(env_.disk, placement_directory, deadline()));
+  if (!has_placement_directory_)
+    TRY(create_directories(env_.disk, placement_directory, deadline()));
   has_placement_directory_ = true;
   const auto [note, is_new] = notes_.try_emplace(log, home.id);
   if (is_new) {

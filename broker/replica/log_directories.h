@@ -1,9 +1,10 @@
 // LogDirectories tracks a broker's data directories, whether each directory works, and which
 // directory holds each log (docs/internals/decisions/0032-data-directories.md).
 //
-// The first directory holds the metadata, and the broker cannot run without it. For each log in another directory it has an empty
-// file, log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. That note is durable before the log gets a record, and is removed after the
-// log. So the broker knows what it lacks when a directory is gone, and which of two copies of a log is the current one.
+// The first directory holds the metadata, and the broker cannot run without it. For each log in
+// another directory it has an empty file, log-placement/TOPIC-ID.INDEX.DIRECTORY-ID. That note is
+// durable before the log gets a record, and is removed after the log. So the broker knows what it
+// lacks when a directory is gone, and which of two copies of a log is the current one.
 //
 // A directory that has failed stays offline until the broker starts again.
 #pragma once
@@ -28,8 +29,8 @@ inline constexpr std::string_view placement_directory = "log-placement";
 
 struct LogDirectory {
   std::string path{};
-  Disk* disk = nullptr;  // The pointer is null if the directory could not be opened.
-  Uuid id{};  // The id is zero if it is unknown or if this is the first directory.
+  Disk* disk = nullptr;    // The pointer is null if the directory could not be opened.
+  Uuid id{};               // The id is zero if it is unknown or if this is the first directory.
   bool takes_logs = true;  // This is false for a metadata.log.dir that is not in log.dirs.
   std::optional<Error> failure{};  // The reason why the directory is offline.
   DiskBudget budget{};
@@ -37,13 +38,18 @@ struct LogDirectory {
 
   /// Returns the total and free bytes of the directory's volume. Suspends. Errors: `failure`, if it
   /// is set; any disk error.
-  Result<DiskSpace> space(Time deadline) const { return failure ? Result<DiskSpace>(*failure) : disk->space(deadline); }
+  Result<DiskSpace> space(Time deadline) const {
+    return failure ? Result<DiskSpace>(*failure) : disk->space(deadline);
+  }
 };
 
 class LogDirectories {
  public:
   /// The first directory is the disk of `env`.
-  LogDirectories(Env& env, Duration disk_timeout) : env_(env), disk_timeout_(disk_timeout), all_(1) { first().disk = &env.disk; }
+  LogDirectories(Env& env, Duration disk_timeout)
+      : env_(env), disk_timeout_(disk_timeout), all_(1) {
+    first().disk = &env.disk;
+  }
 
   /// References to the directories stay valid.
   std::deque<LogDirectory>& all() { return all_; }
@@ -65,7 +71,8 @@ class LogDirectories {
   /// Returns whether the log should be in `directory`, according to its note or the absence of a
   /// note.
   bool belongs_in(const TopicIdPartition& log, const LogDirectory& directory) const;
-  /// Whether the log is in a directory that is offline, or may be in one whose id could not be read.
+  /// Whether the log is in a directory that is offline, or may be in one whose id could not be
+  /// read.
   bool is_offline(const TopicIdPartition& log) const;
   /// Whether a note names a directory that is not among those with a known id.
   bool lacks_directory() const;

@@ -13,14 +13,17 @@ void Replicas::follow_directories() {
   for (auto& [id, slot] : slots_) {
     if (!slot.offline && directories.is_offline(id)) take_offline(id, slot);
   }
-  if (!directories.can_take_logs() && !disk_failure_) disk_failure_ = directories.all().back().failure;
+  if (!directories.can_take_logs() && !disk_failure_)
+    disk_failure_ = directories.all().back().failure;
   if (failure_listener_) failure_listener_();
 }
 
 /// Does not suspend.
 void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
   if (!slot.damage) {
-    slot.damage = Damage{.offset = {}, .former_end = slot.partition ? written_end_of(slot.partition->log()) : unknown_end};
+    slot.damage =
+        Damage{.offset = {},
+               .former_end = slot.partition ? written_end_of(slot.partition->log()) : unknown_end};
   }
   if (slot.partition != nullptr) {
     slot.partition->end_role();

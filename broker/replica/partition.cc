@@ -25,18 +25,19 @@ LogConfig log_config_of(const TopicConfig& config, Duration disk_timeout) {
 
   log.deletes = config.deletes();
   if (config.compacts()) {
-    log.compaction = compaction::Policy{
-        .delete_retention_ms = time(config.delete_retention_ms),
-        .lag_ms_min = time(config.min_compaction_lag_ms),
-        .lag_ms_max = config.max_compaction_lag_ms,
-        .dirty_ppm_min = static_cast<std::int64_t>(decimal_value(config.min_cleanable_dirty_ratio).value() * 1e6)};
+    log.compaction =
+        compaction::Policy{.delete_retention_ms = time(config.delete_retention_ms),
+                           .lag_ms_min = time(config.min_compaction_lag_ms),
+                           .lag_ms_max = config.max_compaction_lag_ms,
+                           .dirty_ppm_min = static_cast<std::int64_t>(
+                               decimal_value(config.min_cleanable_dirty_ratio).value() * 1e6)};
   }
   log.io_timeout_ms = std::chrono::ceil<std::chrono::milliseconds>(disk_timeout).count();
   return log;
 }
 
-Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name, const TopicConfig& config,
-                     std::unique_ptr<PartitionLog> log)
+Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name,
+                     const TopicConfig& config, std::unique_ptr<PartitionLog> log)
     : host_(host),
       topic_id_(topic_id),
       topic_partition_(std::move(name)),
@@ -115,7 +116,9 @@ Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from
 // --- what the log tells ---
 
 replication::LeaderLog Partition::leader_log() const {
-  return {.start = log_->log_start(), .durable_end = log_->acknowledgeable_end(), .end = log_->written_end()};
+  return {.start = log_->log_start(),
+          .durable_end = log_->acknowledgeable_end(),
+          .end = log_->written_end()};
 }
 
 replication::FollowerLog Partition::follower_log() const {
@@ -127,7 +130,8 @@ void Partition::note_extent() {
   if (host_.extents == nullptr || end == 0) return;
   if (being_cut_ || retired_ || log_->fenced()) return;
   const std::int64_t start = log_->log_start();
-  const std::int32_t epoch = log_->epochs().last_written(start, end).value_or(replication::no_epoch);
+  const std::int32_t epoch =
+      log_->epochs().last_written(start, end).value_or(replication::no_epoch);
   host_.extents->note(id(), {start, end, epoch, log_->noted_high_watermark()});
 }
 
@@ -140,7 +144,8 @@ void Partition::on_log_progress() {
 
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
     note_taken_back();
-    const replication::LeaderEffects effects = role->rules.log_moved(leader_log(), host_.env.clock.now());
+    const replication::LeaderEffects effects =
+        role->rules.log_moved(leader_log(), host_.env.clock.now());
     role->rules.check_invariants();
     take(effects);
     // Produce requests with acks=1 wait for the leader's disk alone.
@@ -152,7 +157,8 @@ void Partition::on_log_progress() {
 
   // Consumers are not woken whenever records become durable: they can read them only after the
   // watermark has moved.
-  if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced()) watchers_.wake(Reader::consumer);
+  if (std::exchange(watched_start_, log_->log_start()) != log_->log_start() || log_->fenced())
+    watchers_.wake(Reader::consumer);
   watchers_.wake(Reader::follower);
 }
 

@@ -1,4 +1,5 @@
-// Partition: one replica of one partition, on top of its log. Handlers and fetchers work with partitions through this class.
+// Partition: one replica of one partition, on top of its log. Handlers and fetchers work with
+// partitions through this class.
 //
 // A replica leads, follows, or does neither. The rules of both roles are pure
 // (broker/replica/replication). This class tells the rules what the log does, and carries out their
@@ -7,7 +8,8 @@
 // NOT_LEADER_OR_FOLLOWER, because the outcome for their records is unknown. The next role begins
 // when the whole log is durable and, for a leader, the new epoch is on disk.
 //
-// An idle partition has no timers and costs nothing: Replicas ticks the leaders, and ReplicaFetcher drives the followers.
+// An idle partition has no timers and costs nothing: Replicas ticks the leaders, and ReplicaFetcher
+// drives the followers.
 //
 //   FollowerRole    when a follower may fetch                              (follower_role.h)
 //   ReadRepair      the repair that reads wait for                         (read_repair.h)
@@ -80,7 +82,9 @@ inline constexpr protocol::Version produce_adds_partitions_since = 12;
 struct TransactionGuard {
   replication::ProducerId producer_id = -1;
   std::int16_t producer_epoch = -1;
-  bool open = false;  // Whether the transaction already has batches in this partition. If so, the leader need not ask the coordinator.
+  /// Whether the transaction already has batches in this partition. If so, the leader need not ask
+  /// the coordinator.
+  bool open = false;
   std::int32_t leader_epoch = -1;
   std::int64_t last_offset = -1;
   std::int32_t coordinator_epoch = -1;  // The epoch in the producer's last marker.
@@ -119,7 +123,8 @@ struct ReplicaRead {
   std::int64_t high_watermark = -1;
   std::int64_t log_start_offset = -1;
   ErrorCode error_code = ErrorCode::none;
-  std::optional<EpochEnd> diverging;  // The point where the two logs diverge. If this is set, the result has no records.
+  /// The point where the two logs diverge. If this is set, the result has no records.
+  std::optional<EpochEnd> diverging;
   protocol::Records records;
 };
 
@@ -127,13 +132,17 @@ struct ReplicaRead {
 enum class ReadFrom : std::uint8_t {
   leader,
   any_replica,  // Followers also serve the read, up to the high watermark that they know (KIP-392).
-  any_log,  // Any replica serves its whole log, even without a role. A broker uses this mode to repair its own log.
+  /// Any replica serves its whole log, even without a role. A broker uses this mode to repair its
+  /// own log.
+  any_log,
 };
 
 /// Selects what a read does when it finds damaged batches.
 enum class OnDamage : std::uint8_t {
   repair,  // The read waits until the batches are repaired from another replica, if possible.
-  refuse,  // The read fails at once. A broker that repairs its own log uses this mode, so that two brokers never wait for each other.
+  /// The read fails at once. A broker that repairs its own log uses this mode, so that two brokers
+  /// never wait for each other.
+  refuse,
 };
 
 /// Converts a topic's settings to the settings of its logs.
@@ -156,21 +165,25 @@ struct PartitionHost {
   std::function<void(Partition&, const replication::IsrProposal&)> propose;
   /// Reports that the partition can be fetched from this leader, for the first time or again.
   std::function<void(Partition&, BrokerId leader)> may_fetch;
-  /// What the partition would ask of this leader may have changed, or it does not follow that leader any more.
+  /// What the partition would ask of this leader may have changed, or it does not follow that
+  /// leader any more.
   std::function<void(Partition&, BrokerId leader)> fetch_changed = [](Partition&, BrokerId) {};
   /// This replica cannot store what its leader has. The leader is to be told.
   std::function<void(Partition&)> cannot_write = [](Partition&) {};
   /// Reports that the log was fenced.
   std::function<void(Partition&)> log_failed;
-  /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to Partition::repairs().
+  /// The log has met damage, which PartitionLog::take_damage() reports. The repair reports to
+  /// Partition::repairs().
   std::function<void(Partition&)> repair;
   std::size_t producers_max = SIZE_MAX;  // The maximum number of producers per partition.
-  DurableExtents* extents = nullptr;  // The pointer is null for a standalone partition.
-  bool awaits_first_batches = true;  // See OwnFeatures::defers_after_refusal.
+  DurableExtents* extents = nullptr;     // The pointer is null for a standalone partition.
+  bool awaits_first_batches = true;      // See OwnFeatures::defers_after_refusal.
   replication::RefusedBatches refused{};
   BatchChecker batches{};
   Condition changed{};  // See Replicas::wait_for_change().
-  Mutex searching{};  // Serializes searches by timestamp, because each search keeps a whole decompressed batch in memory.
+  /// Serializes searches by timestamp, because each search keeps a whole decompressed batch in
+  /// memory.
+  Mutex searching{};
 };
 
 class Partition final : public std::enable_shared_from_this<Partition> {
@@ -209,20 +222,26 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   PartitionLog& log() { return *log_; }
   const PartitionLog& log() const { return *log_; }
 
-  /// Whether a client that knows `leader_epoch` is up to date; with -1 only the role is checked (KIP-320).
-  /// Errors: NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH (its epoch is older than ours), UNKNOWN_LEADER_EPOCH (newer).
+  /// Whether a client that knows `leader_epoch` is up to date; with -1 only the role is checked
+  /// (KIP-320).
+  /// Errors: NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH (its epoch is older than ours),
+  /// UNKNOWN_LEADER_EPOCH (newer).
   Outcome<> check_leader_epoch(std::int32_t leader_epoch, ReadFrom from = ReadFrom::leader) const;
 
   // --- producing (partition_produce.cc) ---
 
-  /// Checks, stamps and appends the one batch that a produce request has for this partition. May suspend. A batch that an
-  /// idempotent producer has sent before is not appended again: the response is the original's.
-  /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE, NOT_ENOUGH_REPLICAS (acks is -1
-  /// and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
-  /// INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many
-  /// producers). Nothing was appended then. A batch that has to wait for an earlier one gets NOT_ENOUGH_REPLICAS too. A
-  /// transactional batch needs a `guard` whose transaction the coordinator has confirmed.
-  Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks, protocol::Version produce_version,
+  /// Checks, stamps and appends the one batch that a produce request has for this partition. May
+  /// suspend. A batch that an idempotent producer has sent before is not appended again: the
+  /// response is the original's.
+  /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE,
+  /// NOT_ENOUGH_REPLICAS (acks is -1 and the in-sync set is too small), NOT_LEADER_OR_FOLLOWER,
+  /// KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE,
+  /// RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, THROTTLING_QUOTA_EXCEEDED (too many producers).
+  /// Nothing was appended then. A batch that has to wait for an earlier one gets
+  /// NOT_ENOUGH_REPLICAS too. A transactional batch needs a `guard` whose transaction the
+  /// coordinator has confirmed.
+  Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks,
+                                protocol::Version produce_version,
                                 const TransactionGuard* guard = nullptr);
 
   /// Appends a batch that this broker has made, without the checks and limits for client batches.
@@ -230,19 +249,25 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR. Nothing was appended then.
   Outcome<AppendedBatch> append_own(const protocol::BatchView& batch);
 
-  /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is durable here.
-  /// Errors: NOT_LEADER_OR_FOLLOWER (the leader epoch is over: outcome unknown), NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-  /// KAFKA_STORAGE_ERROR (the disk failed, or was full), REQUEST_TIMED_OUT.
+  /// Suspends until the append is as safe as `acks` asks: -1, the watermark has passed it; 1, it is
+  /// durable here.
+  /// Errors: NOT_LEADER_OR_FOLLOWER (the leader epoch is over: outcome unknown),
+  /// NOT_ENOUGH_REPLICAS_AFTER_APPEND, KAFKA_STORAGE_ERROR (the disk failed, or was full),
+  /// REQUEST_TIMED_OUT.
   Outcome<> wait_committed(const CommitTicket& ticket, std::int16_t acks, Time deadline);
 
   // --- transactions (partition_transactions.cc); none of these suspends ---
 
-  /// Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH, THROTTLING_QUOTA_EXCEEDED (too many aborted transactions).
-  Outcome<TransactionGuard> take_guard(replication::ProducerId producer_id, std::int16_t epoch) const;
-  /// Whether what the coordinator has said since take_guard() still holds. Errors: CONCURRENT_TRANSACTIONS; as take_guard().
+  /// Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH, THROTTLING_QUOTA_EXCEEDED (too many
+  /// aborted transactions).
+  Outcome<TransactionGuard> take_guard(replication::ProducerId producer_id,
+                                       std::int16_t epoch) const;
+  /// Whether what the coordinator has said since take_guard() still holds. Errors:
+  /// CONCURRENT_TRANSACTIONS; as take_guard().
   Outcome<> check_guard(const TransactionGuard& guard) const;
-  /// Appends the marker, unless the log has it already. Errors: NOT_LEADER_OR_FOLLOWER, INVALID_PRODUCER_EPOCH,
-  /// TRANSACTION_COORDINATOR_FENCED, THROTTLING_QUOTA_EXCEEDED (too many producers), KAFKA_STORAGE_ERROR.
+  /// Appends the marker, unless the log has it already. Errors: NOT_LEADER_OR_FOLLOWER,
+  /// INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, THROTTLING_QUOTA_EXCEEDED (too many
+  /// producers), KAFKA_STORAGE_ERROR.
   Outcome<CommitTicket> append_marker(const replication::Marker& marker);
 
   // --- reading and repairing (partition_read.cc) ---
@@ -252,8 +277,10 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE, OFFSET_NOT_AVAILABLE (a follower has not
   /// reached the offset), CORRUPT_MESSAGE (a batch is damaged, and no other replica has supplied a
   /// good copy yet; no byte of the batch is returned), KAFKA_STORAGE_ERROR.
-  Outcome<PartitionRead> read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from = ReadFrom::leader,
-                              OnDamage on_damage = OnDamage::repair, Reader reader = Reader::consumer);
+  Outcome<PartitionRead> read(std::int64_t offset, std::size_t max_bytes, bool at_least_one,
+                              ReadFrom from = ReadFrom::leader,
+                              OnDamage on_damage = OnDamage::repair,
+                              Reader reader = Reader::consumer);
 
   /// Reads for a follower, up to the end of what is written, and notes the follower's position.
   /// Call it as soon as the fetch arrives, before any wait: acknowledgements depend on it.
@@ -289,12 +316,16 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Outcome<OffsetAndTimestamp> find_offset(std::int64_t timestamp, ReadFrom from = ReadFrom::leader,
                                           Reader reader = Reader::consumer);
 
-  /// The largest epoch known that is not above `leader_epoch`, and where it ends; (-1, -1) if there is none (KIP-101, KIP-279).
-  EpochEnd end_of_epoch(std::int32_t leader_epoch) const { return log_->end_offset_for_epoch(leader_epoch); }
+  /// The largest epoch known that is not above `leader_epoch`, and where it ends; (-1, -1) if there
+  /// is none (KIP-101, KIP-279).
+  EpochEnd end_of_epoch(std::int32_t leader_epoch) const {
+    return log_->end_offset_for_epoch(leader_epoch);
+  }
 
   /// Returns the replica that a consumer in `rack` should read from (KIP-392), or nothing if the
   /// consumer should stay with this replica.
-  std::optional<BrokerId> preferred_read_replica(std::string_view rack, std::int64_t fetch_offset) const;
+  std::optional<BrokerId> preferred_read_replica(std::string_view rack,
+                                                 std::int64_t fetch_offset) const;
 
   Watchers& watchers() { return watchers_; }
 
@@ -306,20 +337,22 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // --- trimming (partition_trim.cc) and settings (partition.cc) ---
 
   /// Makes everything below `offset` unreadable here, durably; -1 means the watermark. Suspends.
-  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark), KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic
-  /// is only compacted).
+  /// Errors: NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE (beyond the watermark),
+  /// KAFKA_STORAGE_ERROR, POLICY_VIOLATION (the topic is only compacted).
   Outcome<Deletion> delete_records_before(std::int64_t offset);
-  /// Waits until all replicas that may lead next have deleted it too. Suspends. Returns: the low watermark.
-  /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended: unknown), REQUEST_TIMED_OUT (still to come).
+  /// Waits until all replicas that may lead next have deleted it too. Suspends. Returns: the low
+  /// watermark.
+  /// Errors: NOT_LEADER_OR_FOLLOWER (the role has ended: unknown), REQUEST_TIMED_OUT (still to
+  /// come).
   Outcome<std::int64_t> wait_deleted(const Deletion& deletion, Time deadline);
 
-  /// Applies retention, forgets producers that have been idle for `producer_age` and notes on the disk how far the log is
-  /// durable.
+  /// Applies retention, forgets producers that have been idle for `producer_age` and notes on the
+  /// disk how far the log is durable.
   /// Suspends. Errors: as the disk.
   Result<> tidy(Duration producer_age);
 
-  /// Changes the settings. Suspends if flush.messages goes down to 1: records that were acknowledged before their sync are synced
-  /// first.
+  /// Changes the settings. Suspends if flush.messages goes down to 1: records that were
+  /// acknowledged before their sync are synced first.
   Result<> configure(const TopicConfig& config);
 
   // --- compaction (partition_compact.cc) ---
@@ -335,7 +368,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   /// Ends the role at once; waiting requests get NOT_LEADER_OR_FOLLOWER.
   void end_role();
-  /// Leads in `state.leader_epoch`, once the log is durable to its end and has that epoch on the disk. Suspends.
+  /// Leads in `state.leader_epoch`, once the log is durable to its end and has that epoch on the
+  /// disk. Suspends.
   /// Requires: no role; state.leader is this broker. Errors: as the disk; there is no role then.
   Result<> begin_leading(const replication::PartitionState& state);
   /// Follows state.leader. Requires: no role. Suspends. Errors: as the disk.
@@ -346,24 +380,29 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Looks for followers that have fallen behind, if this replica leads.
   void tick();
   /// A follower has reported that it cannot write, in this leader epoch.
-  void on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch);
+  void on_follower_cannot_write(const replication::FollowerFetch& follower,
+                                std::int32_t leader_epoch);
   void on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response);
-  /// Ends the role and all work. When this returns the partition does not touch its files any more, so that they can be moved
-  /// away. Suspends.
+  /// Ends the role and all work. When this returns the partition does not touch its files any more,
+  /// so that they can be moved away. Suspends.
   void retire();
 
   // --- following (partition_follow.cc): what a fetcher does ---
 
-  /// When the partition may be fetched from `leader`; no_deadline: not before PartitionHost::may_fetch() is called again.
+  /// When the partition may be fetched from `leader`; no_deadline: not before
+  /// PartitionHost::may_fetch() is called again.
   Time fetch_due(BrokerId leader) const;
   /// Whether the log is being cut, or started over, just now. Its offsets are not meaningful then.
   bool being_cut() const { return being_cut_; }
-  /// Whether it follows `leader`, and can be fetched again when this broker's disk has done its work.
+  /// Whether it follows `leader`, and can be fetched again when this broker's disk has done its
+  /// work.
   bool waits_for_disk(BrokerId leader) const;
   /// Requires: fetch_due() has come.
   replication::FetchPosition fetch_position() const;
-  /// Takes in the leader's response: appends its records, or cuts the log in the background. Does not suspend.
-  void fetched(const replication::FetchPosition& asked, const protocol::FetchResponse::Topic::Partition& response);
+  /// Takes in the leader's response: appends its records, or cuts the log in the background. Does
+  /// not suspend.
+  void fetched(const replication::FetchPosition& asked,
+               const protocol::FetchResponse::Topic::Partition& response);
   /// Handles a fetch that got no response.
   void fetch_failed(const replication::FetchPosition& asked);
   /// Whether this replica is in the ISR, by the metadata that this broker knows.
@@ -383,7 +422,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
     replication::Leader rules;
     Time since;
     std::map<BrokerId, Bounds> sent;  // The bounds in the last response to each follower.
-    std::map<BrokerId, std::uint64_t> empty_at_purge{};  // The value of times_purged() when each follower last had an empty log.
+    // The value of times_purged() when each follower last had an empty log.
+    std::map<BrokerId, std::uint64_t> empty_at_purge{};
   };
 
   // partition.cc
@@ -398,23 +438,26 @@ class Partition final : public std::enable_shared_from_this<Partition> {
 
   // partition_produce.cc
   bool has_capacity_for_producer() const;
-  Outcome<std::optional<AppendedBatch>> check_producer(const protocol::BatchView& batch, protocol::Version produce_version);
-  Outcome<> check_predecessors(const replication::ProducerBatch& batch, protocol::Version produce_version);
+  Outcome<std::optional<AppendedBatch>> check_producer(const protocol::BatchView& batch,
+                                                       protocol::Version produce_version);
+  Outcome<> check_predecessors(const replication::ProducerBatch& batch,
+                               protocol::Version produce_version);
   bool may_lack_first_batch() const;
   void note_taken_back();
   static ApiError append_failure(const Error& error);
 
   // partition_transactions.cc
-  Outcome<> admit_to_transaction(const protocol::BatchView& batch, protocol::Version produce_version,
-                                 const TransactionGuard* guard);
+  Outcome<> admit_to_transaction(const protocol::BatchView& batch,
+                                 protocol::Version produce_version, const TransactionGuard* guard);
 
   // partition_read.cc
   template <class Read>
   std::invoke_result_t<Read> read_repaired(Read&& read);
-  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
-                                   OnDamage on_damage, Reader reader);
+  Outcome<PartitionRead> read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one,
+                                   ReadFrom from, OnDamage on_damage, Reader reader);
   std::int64_t end_for(Reader reader) const;
-  Outcome<OffsetAndTimestamp> find_offset_once(std::int64_t timestamp, ReadFrom from, Reader reader);
+  Outcome<OffsetAndTimestamp> find_offset_once(std::int64_t timestamp, ReadFrom from,
+                                               Reader reader);
   ErrorCode check_replica(const ReplicaFetch& fetch) const;
   void note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome outcome);
   std::int32_t epoch_at(std::int64_t offset) const;
@@ -422,7 +465,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // partition_compact.cc
   bool is_being_copied() const;
   bool must_start_over(const replication::FollowerFetch& fetch, const std::vector<Slice>& batches);
-  replication::FollowerStep mind_compaction(const replication::FollowerStep& step, std::int64_t leader_start,
+  replication::FollowerStep mind_compaction(const replication::FollowerStep& step,
+                                            std::int64_t leader_start,
                                             std::int64_t leader_watermark) const;
 
   // partition_follow.cc
@@ -446,24 +490,25 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   bool configured_ = false;
   std::unique_ptr<PartitionLog> log_;
   std::variant<Idle, LeaderRole, FollowerRole> role_;
-  std::int64_t high_watermark_;  // The high watermark while the replica has no role.
-  std::int64_t watched_start_;  // The log start when consumers were last woken.
+  std::int64_t high_watermark_;   // The high watermark while the replica has no role.
+  std::int64_t watched_start_;    // The log start when consumers were last woken.
   Time flush_due_ = no_deadline;  // The time when flush.ms requires the next sync.
-  Condition flush_due_moved_;  // Wakes the single fiber that waits for `flush_due_`.
+  Condition flush_due_moved_;     // Wakes the single fiber that waits for `flush_due_`.
   bool in_sync_ = false;
   bool failure_told_ = false;
   bool retired_ = false;
   bool trims_ = false;  // Whether follow_log_start() is running.
-  std::int64_t synced_end_ = 0;  // This offset is ahead of the log's durable end while the DurableExtent is being written.
+  /// This offset is ahead of the log's durable end while the DurableExtent is being written.
+  std::int64_t synced_end_ = 0;
   bool being_cut_ = false;
   CompactionProgress compaction_progress_;
   Watchers watchers_;
-  // Notified when the acknowledgeable end, the high watermark or a follower's log start has moved, the ISR has changed, or a role
-  // or a repair has ended.
+  // Notified when the acknowledgeable end, the high watermark or a follower's log start has moved,
+  // the ISR has changed, or a role or a repair has ended.
   Condition progress_;
   ReadRepair repairs_;
-  Mutex changing_;  // This lock is held to begin a role or to truncate the log.
-  Mutex trimming_;  // This lock is held to remove records or files, including removal by path.
+  Mutex changing_;   // This lock is held to begin a role or to truncate the log.
+  Mutex trimming_;   // This lock is held to remove records or files, including removal by path.
   TaskGroup tasks_;  // This member is last, because its fibers use all members above.
 };
 

@@ -1,9 +1,11 @@
 // The parts of compaction that concern replication.
 //
-// A follower that was away may hold a record whose tombstone the leader has purged since, or batches of a transaction whose
-// marker it has purged. If that follower went on at its log end, it would keep the deleted key, or the open transaction, for
-// ever. So a leader gives purged batches only to a follower that has copied its whole log from this leader since the last purge.
-// Any other follower that needs them is told to start over. It lacks committed records, so it is neither in sync nor eligible.
+// A follower that was away may hold a record whose tombstone the leader has purged since, or
+// batches of a transaction whose marker it has purged. If that follower went on at its log end, it
+// would keep the deleted key, or the open transaction, for ever. So a leader gives purged batches
+// only to a follower that has copied its whole log from this leader since the last purge. Any other
+// follower that needs them is told to start over. It lacks committed records, so it is neither in
+// sync nor eligible.
 #include <algorithm>
 
 #include "broker/catalog/bugs.h"
@@ -24,7 +26,8 @@ Compactor Partition::compactor() {
     if (bug(bugs::compaction_past_last_stable)) return high_watermark();
     return log_->last_stable_offset(high_watermark());
   };
-  return Compactor(*log_, {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
+  return Compactor(*log_,
+                   {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
 }
 
 Result<> Partition::compact(const CompactorBudget& budget) {
@@ -39,25 +42,30 @@ bool Partition::is_being_copied() const {
   const replication::Leader* rules = leading();
   return rules != nullptr && std::ranges::any_of(rules->followers(), [&](const auto& follower) {
            const auto broker = host_.brokers.find(follower.first);
-           return broker != host_.brokers.end() && !broker->second.fenced && !rules->isr().in_maximal(follower.first);
+           return broker != host_.brokers.end() && !broker->second.fenced &&
+                  !rules->isr().in_maximal(follower.first);
          });
 }
 
 // Requires: this replica leads, and has not suspended since it read `batches` for the follower.
-bool Partition::must_start_over(const replication::FollowerFetch& fetch, const std::vector<Slice>& batches) {
+bool Partition::must_start_over(const replication::FollowerFetch& fetch,
+                                const std::vector<Slice>& batches) {
   if (bug(bugs::follower_misses_tombstone)) return false;
   auto& role = std::get<LeaderRole>(role_);
-  if (fetch.fetch_offset == fetch.log_start) role.empty_at_purge[fetch.replica] = log_->times_purged();
+  if (fetch.fetch_offset == fetch.log_start)
+    role.empty_at_purge[fetch.replica] = log_->times_purged();
   // An ISR member has all batches that were purged, so its fetch for such batches must be a stale
   // request.
   if (role.rules.isr().in_maximal(fetch.replica)) return false;
   const auto empty = role.empty_at_purge.find(fetch.replica);
   if (empty != role.empty_at_purge.end() && empty->second == log_->times_purged()) return false;
-  return std::ranges::any_of(batches, [](const Slice& batch) { return protocol::BatchView::parse(batch)->is_purged(); });
+  return std::ranges::any_of(
+      batches, [](const Slice& batch) { return protocol::BatchView::parse(batch)->is_purged(); });
 }
 
 // Returns the step that a follower takes instead of `step` to account for compaction.
-replication::FollowerStep Partition::mind_compaction(const replication::FollowerStep& step, std::int64_t leader_start,
+replication::FollowerStep Partition::mind_compaction(const replication::FollowerStep& step,
+                                                     std::int64_t leader_start,
                                                      std::int64_t leader_watermark) const {
   const replication::StartOver anew{std::max(leader_start, log_->log_start())};
   if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {
@@ -66,8 +74,9 @@ replication::FollowerStep Partition::mind_compaction(const replication::Follower
   }
   // The leader trusts an empty log. But an empty log may still remember an open transaction whose
   // batches were deleted.
-  const bool begins_copy = std::holds_alternative<replication::AppendRecords>(step) && log_->config().compaction &&
-                           log_->log_start() == log_->log_end() && log_->log_end() < leader_watermark;
+  const bool begins_copy = std::holds_alternative<replication::AppendRecords>(step) &&
+                           log_->config().compaction && log_->log_start() == log_->log_end() &&
+                           log_->log_end() < leader_watermark;
   if (begins_copy && !log_->producers().transactions().unstable_producers().empty()) return anew;
   return step;
 }

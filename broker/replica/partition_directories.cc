@@ -30,7 +30,8 @@ Slice encode_partition_metadata(const Uuid& topic_id) {
 
 Result<Uuid> decode_partition_metadata(Bytes bytes) {
   const codec::CheckpointLines lines = TRY(codec::open_checkpoint(bytes));
-  if (lines.size() != 1 || lines[0].key != topic_id_key) return Error(Errc::corrupt, "expected one topic-id");
+  if (lines.size() != 1 || lines[0].key != topic_id_key)
+    return Error(Errc::corrupt, "expected one topic-id");
   Result<Uuid> id = parse_uuid(lines[0].value);
   if (!id || id->is_zero()) return Error(Errc::corrupt, "not a topic id: " + lines[0].value);
   return id;
@@ -44,9 +45,11 @@ std::optional<TopicPartition> parse_partition_directory(std::string_view directo
   TopicPartition name;
   name.topic = directory.substr(0, dash);
   const std::string_view digits = directory.substr(dash + 1);
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), name.partition);
+  const auto [end, error] =
+      std::from_chars(digits.data(), digits.data() + digits.size(), name.partition);
   const bool whole = error == std::errc() && end == digits.data() + digits.size();
-  if (!whole || to_string(name) != directory || !metadata::check_topic_name(name.topic)) return std::nullopt;
+  if (!whole || to_string(name) != directory || !metadata::check_topic_name(name.topic))
+    return std::nullopt;
   return name;
 }
 
@@ -89,14 +92,16 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
   for (const auto& [log, data] : elsewhere) {
     if (!data->failure && TRY(adopt(log, *data))) found.push_back(log);
   }
-  std::erase_if(found, [&](const FoundDirectory& log) { return directories_.is_offline(log.id()); });
+  std::erase_if(found,
+                [&](const FoundDirectory& log) { return directories_.is_offline(log.id()); });
   return found;
 }
 
 /// Takes the directory offline. Returns the error `why` unless the broker can continue without the
 /// directory.
 Result<> PartitionDirectories::take_offline(LogDirectory& data, const Error& why) {
-  if (&data == &directories_.first() || why == Errc::cancelled || why == Errc::resource_exhausted) return why;
+  if (&data == &directories_.first() || why == Errc::cancelled || why == Errc::resource_exhausted)
+    return why;
   directories_.fail(data, why);
   return {};
 }
@@ -110,16 +115,20 @@ Result<bool> PartitionDirectories::adopt(const FoundDirectory& found, LogDirecto
   if (const LogDirectory* home = directories_.home_of(found.id())) {
     // The noted copy may be an old copy that was adopted while this copy was offline. Then this
     // copy may have the only records.
-    const auto damage = home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
+    const auto damage =
+        home->disk->open(name + "/" + std::string(damage_file), OpenMode::read, deadline());
     if (damage || damage.error() != Errc::not_found) {
-      env_.trace.emit(second_copy_kept, {{"log", name},
-                                         {"directory", data.path},
-                                         {"why", "the copy in " + home->path + " is in use, but may lack records"},
-                                         {"remedy", "to use this copy instead, stop the broker and remove that one"}});
+      env_.trace.emit(
+          second_copy_kept,
+          {{"log", name},
+           {"directory", data.path},
+           {"why", "the copy in " + home->path + " is in use, but may lack records"},
+           {"remedy", "to use this copy instead, stop the broker and remove that one"}});
       return false;
     }
     env_.trace.emit(stale_copy_removed, {{"log", name}, {"directory", data.path}});
-    if (const Result<> away = put_away(*data.disk, name); !away) TRY(take_offline(data, away.error()));
+    if (const Result<> away = put_away(*data.disk, name); !away)
+      TRY(take_offline(data, away.error()));
     return false;
   }
 
@@ -142,12 +151,14 @@ LogContext PartitionDirectories::context_in(LogDirectory& data) {
   return {*data.disk, env_.clock, env_.tasks, env_.trace, env_.buggify, &commons_, &data.budget};
 }
 
-Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::find_logs_in(LogDirectory& data) {
+Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::find_logs_in(
+    LogDirectory& data) {
   Disk& disk = *data.disk;
   std::vector<FoundDirectory> found;
   for (const DirectoryEntry& entry : TRY(disk.list("", deadline()))) {
     if (!entry.is_directory) continue;
-    if (entry.name == placement_directory && &data == &directories_.first()) TRY(directories_.load());
+    if (entry.name == placement_directory && &data == &directories_.first())
+      TRY(directories_.load());
     if (entry.name.starts_with(deleted_prefix)) {
       remove_in_background(disk, entry.name);
       continue;
@@ -170,17 +181,19 @@ Result<std::vector<PartitionDirectories::FoundDirectory>> PartitionDirectories::
 
 /// Reads the topic id, and restores either copy of the id from the other copy. Returns nothing if
 /// the directory has neither copy. Errors: corrupt; any disk error.
-Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, const std::string& directory,
-                                                                const std::vector<DirectoryEntry>& entries) {
+Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(
+    Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries) {
   std::optional<Uuid> named;
   const std::string prefix = std::string(partition_file) + ".";
   for (const DirectoryEntry& entry : entries) {
-    const Result<Uuid> id = parse_uuid(entry.name.starts_with(prefix) ? entry.name.substr(prefix.size()) : "");
+    const Result<Uuid> id =
+        parse_uuid(entry.name.starts_with(prefix) ? entry.name.substr(prefix.size()) : "");
     if (id) named = *id;
   }
 
   const std::string path = directory + "/" + std::string(partition_file);
-  const Result<Slice> bytes = read_with_retries(disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
+  const Result<Slice> bytes =
+      read_with_retries(disk, env_.clock, path, partition_file_bytes_max, disk_timeout_);
   const Result<Uuid> written = bytes ? decode_partition_metadata(*bytes) : bytes.error();
   if (!written && !named) {
     if (written.error() == Errc::not_found) return std::optional<Uuid>();
@@ -188,14 +201,16 @@ Result<std::optional<Uuid>> PartitionDirectories::read_topic_id(Disk& disk, cons
   }
 
   if (!written && !content_is_lost(written.error())) return written.error();
-  if (!written) env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
+  if (!written)
+    env_.trace.emit(topic_id_restored, {{"file", path}, {"detail", to_string(written.error())}});
   const Uuid topic_id = written ? *written : *named;
   // Ignore a failed write, because one copy is enough and the disk may be full.
   if (!written || !named) static_cast<void>(write_topic_id(disk, directory, topic_id));
   return std::optional(topic_id);
 }
 
-Result<> PartitionDirectories::write_topic_id(Disk& disk, const std::string& directory, const Uuid& topic_id) {
+Result<> PartitionDirectories::write_topic_id(Disk& disk, const std::string& directory,
+                                              const Uuid& topic_id) {
   const std::string path = directory + "/" + std::string(partition_file);
   TRY(disk.open(path + "." + to_string(topic_id), OpenMode::create, deadline()));
   return replace_file(disk, path, encode_partition_metadata(topic_id), deadline());
@@ -214,7 +229,8 @@ Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& d
                                                 const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file || SegmentName::parse(entry.name)) {
-      return Error(Errc::corrupt, directory + " holds a log, but no " + std::string(partition_file));
+      return Error(Errc::corrupt,
+                   directory + " holds a log, but no " + std::string(partition_file));
     }
     if (!entry.name.starts_with(partition_file)) {
       env_.trace.emit(directory_ignored, {{"directory", directory}, {"holds", entry.name}});
@@ -224,14 +240,15 @@ Result<> PartitionDirectories::remove_half_made(Disk& disk, const std::string& d
   return remove_leftover(disk, directory);
 }
 
-// The checkpoint is the last file of a new log, and nothing is appended before it. If a log has records but no checkpoint, the
-// checkpoint was lost.
+// The checkpoint is the last file of a new log, and nothing is appended before it. If a log has
+// records but no checkpoint, the checkpoint was lost.
 Result<bool> PartitionDirectories::was_never_finished(Disk& disk, const std::string& directory,
                                                       const std::vector<DirectoryEntry>& entries) {
   for (const DirectoryEntry& entry : entries) {
     if (entry.name == checkpoint_file) return false;
     if (!SegmentName::parse(entry.name)) continue;
-    const std::unique_ptr<File> segment = TRY(disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
+    const std::unique_ptr<File> segment =
+        TRY(disk.open(directory + "/" + entry.name, OpenMode::read, deadline()));
     if (TRY(segment->size()) > 0) return false;
   }
   return true;
@@ -249,32 +266,36 @@ Result<> PartitionDirectories::replace_lost_extent(const FoundDirectory& found) 
   return {};
 }
 
-Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const FoundDirectory& found, const LogConfig& config) {
+Result<PartitionDirectories::FoundLog> PartitionDirectories::open_log(const FoundDirectory& found,
+                                                                      const LogConfig& config) {
   FoundLog opened;
   const RecoveryReport& report = opened.report;
   const std::string directory = to_string(found.name);
   TRY(replace_lost_extent(found));
-  Result<std::unique_ptr<PartitionLog>> log =
-      PartitionLog::open(context_in(*directories_.home_of(found.id())), directory, LogOpen::existing, config, opened.report,
-                         extents_.of({found.topic_id, found.name.partition}));
+  Result<std::unique_ptr<PartitionLog>> log = PartitionLog::open(
+      context_in(*directories_.home_of(found.id())), directory, LogOpen::existing, config,
+      opened.report, extents_.of({found.topic_id, found.name.partition}));
   if (log) {
     opened.log = std::move(*log);
     return opened;
   }
   if (log.error() == Errc::cancelled) return log.error();
-  env_.trace.emit(
-      log_refused,
-      {{"log", directory}, {"verdict", to_string(report.verdict)}, {"end", report.log_end}, {"detail", report.detail}});
+  env_.trace.emit(log_refused, {{"log", directory},
+                                {"verdict", to_string(report.verdict)},
+                                {"end", report.log_end},
+                                {"detail", report.detail}});
   opened.refused = log.error() == Errc::corrupt;
   return opened;
 }
 
 Result<DamagedLog> PartitionDirectories::open_damaged(const FoundDirectory& found) {
-  return DamagedLog::open(*directories_.home_of(found.id())->disk, {env_.clock, disk_timeout_}, to_string(found.name),
+  return DamagedLog::open(*directories_.home_of(found.id())->disk, {env_.clock, disk_timeout_},
+                          to_string(found.name),
                           extents_.of({found.topic_id, found.name.partition}));
 }
 
-Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name, const Uuid& topic_id,
+Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const TopicPartition& name,
+                                                                       const Uuid& topic_id,
                                                                        const LogConfig& config) {
   const FoundDirectory wanted{name, topic_id};
   // Any existing extent or note belongs to an earlier log of the same partition, or to an earlier
@@ -282,14 +303,16 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   TRY(extents_.withdraw(wanted.id()));
   TRY(directories_.forget(wanted.id()));
 
-  if (!directories_.can_take_logs()) return Error(Errc::io_error, "all data directories are offline");
+  if (!directories_.can_take_logs())
+    return Error(Errc::io_error, "all data directories are offline");
   LogDirectory& data = directories_.emptiest();
   directories_.set_home(wanted.id(), data);
   Result<std::unique_ptr<PartitionLog>> log = create_in(data, wanted, config);
   if (!log) {
     // After a disk error, the next attempt uses another directory. Other errors may be caused by
     // the client's request, for example by a long name.
-    const bool is_of_disk = log.error() == Errc::io_error || log.error() == Errc::read_only || log.error() == Errc::timed_out;
+    const bool is_of_disk = log.error() == Errc::io_error || log.error() == Errc::read_only ||
+                            log.error() == Errc::timed_out;
     if (is_of_disk) TRY(take_offline(data, log.error()));
     return log.error();
   }
@@ -299,12 +322,14 @@ Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_log(const Top
   return log;
 }
 
-Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_in(LogDirectory& data, const FoundDirectory& wanted,
+Result<std::unique_ptr<PartitionLog>> PartitionDirectories::create_in(LogDirectory& data,
+                                                                      const FoundDirectory& wanted,
                                                                       const LogConfig& config) {
   Disk& disk = *data.disk;
   const std::string directory = to_string(wanted.name);
   // Thousands of new logs would use up the reserve.
-  if (!metadata::is_internal_topic(wanted.name.topic) && !context_in(data).has_space_for(DiskUse::urgent)) {
+  if (!metadata::is_internal_topic(wanted.name.topic) &&
+      !context_in(data).has_space_for(DiskUse::urgent)) {
     return Error(Errc::no_space, "the disk is too full for a new log");
   }
   Result<> made = disk.create_directory(directory, deadline());
@@ -344,9 +369,12 @@ void PartitionDirectories::remove_in_background(Disk& disk, const std::string& a
     const Result<Mutex::Guard> others_are_done = removing_.lock();
     if (!others_are_done) return;
     Result<> removed = remove_tree(disk, away, no_deadline);
-    if (removed) removed = disk.sync_dir("", deadline());  // The sync frees the directory's space sooner.
+    // The sync frees the directory's space sooner.
+    if (removed) removed = disk.sync_dir("", deadline());
     // The broker removes any remaining files at its next start.
-    if (!removed) env_.trace.emit(removal_failed, {{"directory", away}, {"error", to_string(removed.error().code)}});
+    if (!removed)
+      env_.trace.emit(removal_failed,
+                      {{"directory", away}, {"error", to_string(removed.error().code)}});
   });
 }
 

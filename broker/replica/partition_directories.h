@@ -1,11 +1,14 @@
 // PartitionDirectories tracks where each partition's log is stored in the data directories.
 //
 //   TOPIC-INDEX/               one partition's log
-//     partition.metadata       the topic's id. Written, durably, before all other files of the directory
+//     partition.metadata       the topic's id. Written, durably, before all other files of the
+//                              directory
 //     partition.metadata.ID    empty; its name is the second copy of the id
 //   deleted~ID/                a log that is being removed
-//   durable-extents            how far each log is durable (durable_extents.h); in the first directory, for all of them
-//   log-placement/             which logs lie in other directories than the first (log_directories.h)
+//   durable-extents            how far each log is durable (durable_extents.h); in the first
+//                              directory, for all of them
+//   log-placement/             which logs lie in other directories than the first
+//                              (log_directories.h)
 //
 // The metadata says which partitions should exist. This class only finds the partitions that are on
 // disk. If a directory has no partition.metadata, a crash interrupted its creation, and it has
@@ -68,16 +71,17 @@ class PartitionDirectories {
     TopicIdPartition id() const { return {topic_id, name.partition}; }
   };
   Result<std::vector<FoundDirectory>> find_logs();
-  /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but FoundLog::log is nullptr. Errors:
-  /// cancelled.
+  /// Recovers a log that is here. Suspends. If the log cannot be opened, that is no error, but
+  /// FoundLog::log is nullptr. Errors: cancelled.
   Result<FoundLog> open_log(const FoundDirectory& found, const LogConfig& config);
   /// Requires: the log is not open. Suspends. Errors: as the disk.
   Result<DamagedLog> open_damaged(const FoundDirectory& found);
-  /// Creates an empty log in the emptiest data directory, durably. Requires: no log of that name is in use. A leftover
-  /// directory of that name is moved away first.
-  Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id, const LogConfig& config);
-  /// Renames the directory, durably, and removes its files in the background. Running reads can go on. In a data directory
-  /// that is offline the files stay until it is back.
+  /// Creates an empty log in the emptiest data directory, durably. Requires: no log of that name is
+  /// in use. A leftover directory of that name is moved away first.
+  Result<std::unique_ptr<PartitionLog>> create_log(const TopicPartition& name, const Uuid& topic_id,
+                                                   const LogConfig& config);
+  /// Renames the directory, durably, and removes its files in the background. Running reads can go
+  /// on. In a data directory that is offline the files stay until it is back.
   Result<> delete_log(const FoundDirectory& found);
 
  private:
@@ -86,12 +90,16 @@ class PartitionDirectories {
   Result<> take_offline(LogDirectory& data, const Error& why);
   LogContext context_in(LogDirectory& data);
   Result<> replace_lost_extent(const FoundDirectory& found);
-  Result<std::unique_ptr<PartitionLog>> create_in(LogDirectory& data, const FoundDirectory& wanted, const LogConfig& config);
-  Result<std::optional<Uuid>> read_topic_id(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<std::unique_ptr<PartitionLog>> create_in(LogDirectory& data, const FoundDirectory& wanted,
+                                                  const LogConfig& config);
+  Result<std::optional<Uuid>> read_topic_id(Disk& disk, const std::string& directory,
+                                            const std::vector<DirectoryEntry>& entries);
   Result<> write_topic_id(Disk& disk, const std::string& directory, const Uuid& topic_id);
   Result<> remove_leftover(Disk& disk, const std::string& directory);
-  Result<> remove_half_made(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
-  Result<bool> was_never_finished(Disk& disk, const std::string& directory, const std::vector<DirectoryEntry>& entries);
+  Result<> remove_half_made(Disk& disk, const std::string& directory,
+                            const std::vector<DirectoryEntry>& entries);
+  Result<bool> was_never_finished(Disk& disk, const std::string& directory,
+                                  const std::vector<DirectoryEntry>& entries);
   Result<> put_away(Disk& disk, const std::string& directory);
   void remove_in_background(Disk& disk, const std::string& away);
   Uuid sample_id();

@@ -39,7 +39,8 @@ bool holds_marker(const Slice& batches) {
 }
 
 // Groups and transactions keep working when the disk is full.
-bool has_space_to_store(const LogContext& logs, std::string_view topic, const protocol::Records& records) {
+bool has_space_to_store(const LogContext& logs, std::string_view topic,
+                        const protocol::Records& records) {
   if (logs.has_space_for(DiskUse::fetched) || metadata::is_internal_topic(topic)) return true;
   return logs.has_space_for(DiskUse::urgent) && holds_marker(records.joined());
 }
@@ -52,7 +53,9 @@ replication::FetchResult as_rules_see_it(const PartitionResponse& response) {
   seen.diverging = {response.diverging_epoch.epoch, response.diverging_epoch.end_offset};
   if (!response.records.empty()) seen.first_offset = first_offset(response.records);
   switch (response.error_code) {
-    case ErrorCode::none: seen.kind = seen.diverging == EpochEnd() ? Kind::records : Kind::diverging; break;
+    case ErrorCode::none:
+      seen.kind = seen.diverging == EpochEnd() ? Kind::records : Kind::diverging;
+      break;
     case ErrorCode::offset_out_of_range: seen.kind = Kind::out_of_range; break;
     case ErrorCode::fenced_leader_epoch: seen.kind = Kind::fenced_leader_epoch; break;
     default: seen.kind = Kind::other_error;
@@ -77,14 +80,18 @@ bool Partition::lacks_committed() const {
   return role != nullptr && role->lacks_committed(log_->log_end());
 }
 
-replication::FetchPosition Partition::fetch_position() const { return following()->position(follower_log()); }
+replication::FetchPosition Partition::fetch_position() const {
+  return following()->position(follower_log());
+}
 
 void Partition::fetch_failed(const replication::FetchPosition& asked) {
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role != nullptr && role->rules().leader_epoch() == asked.leader_epoch) pause(*role);
 }
 
-void Partition::pause(FollowerRole& role) { role.pause(host_.env.clock.now(), host_.fetch_backoff); }
+void Partition::pause(FollowerRole& role) {
+  role.pause(host_.env.clock.now(), host_.fetch_backoff);
+}
 
 void Partition::tell_may_fetch() {
   if (auto* role = std::get_if<FollowerRole>(&role_)) host_.may_fetch(*this, role->leader());
@@ -94,13 +101,15 @@ void Partition::tell_fetch_changed() {
   if (auto* role = std::get_if<FollowerRole>(&role_)) host_.fetch_changed(*this, role->leader());
 }
 
-void Partition::fetched(const replication::FetchPosition& asked, const PartitionResponse& response) {
+void Partition::fetched(const replication::FetchPosition& asked,
+                        const PartitionResponse& response) {
   auto* role = std::get_if<FollowerRole>(&role_);
   // A response that arrives while records are being stored or the log is being truncated belongs to
   // an earlier role. That role may have had the same leader or a different leader.
   if (role == nullptr || !role->fetching()) return;
-  const replication::FollowerStep step = mind_compaction(role->rules().check(asked, as_rules_see_it(response), follower_log()),
-                                                         response.log_start_offset, response.high_watermark);
+  const replication::FollowerStep step =
+      mind_compaction(role->rules().check(asked, as_rules_see_it(response), follower_log()),
+                      response.log_start_offset, response.high_watermark);
   if (std::holds_alternative<replication::AppendRecords>(step)) {
     store(*role, response);
   } else if (const auto* truncate = std::get_if<replication::TruncateLog>(&step)) {
@@ -115,7 +124,8 @@ void Partition::fetched(const replication::FetchPosition& asked, const Partition
 void Partition::store(FollowerRole& role, const PartitionResponse& response) {
   role.on_response(response.high_watermark, response.log_start_offset);
   std::int64_t end = log_->log_end();
-  if (!response.records.empty() && !has_space_to_store(log_->context(), topic_partition_.topic, response.records)) {
+  if (!response.records.empty() &&
+      !has_space_to_store(log_->context(), topic_partition_.topic, response.records)) {
     role.pause_until(after(host_.env.clock.now(), full_follower_pause));
     host_.cannot_write(*this);
   } else if (!response.records.empty()) {
@@ -191,17 +201,21 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
 
   const std::int64_t end = log_->log_end();
   if (!start_over && end < high_watermark_) {
-    host_.env.trace.emit(committed_dropped, {{"partition", name_},
-                                             {"from", end},
-                                             {"to", high_watermark_},
-                                             {"cause", "the leader lacks them: it was elected uncleanly, or it has lost data"}});
+    host_.env.trace.emit(
+        committed_dropped,
+        {{"partition", name_},
+         {"from", end},
+         {"to", high_watermark_},
+         {"cause", "the leader lacks them: it was elected uncleanly, or it has lost data"}});
   }
 
   synced_end_ = 0;
   // The log may refuse the truncation and stay unchanged, because its start has advanced or the
   // disk is full. The next fetch then shows what to do. After any other failure, the log is partly
   // truncated, and the next fetch or the next start continues the truncation.
-  const bool refused = !done && (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) && end == before;
+  const bool refused = !done &&
+                       (done.error() == Errc::invalid_argument || done.error() == Errc::no_space) &&
+                       end == before;
   if (done || refused || !withdrawn) being_cut_ = false;
   note_extent();
   high_watermark_ = std::min(high_watermark_, end);

@@ -20,7 +20,9 @@ ErrorCode read_error_code(const Error& error) {
   return error == Errc::corrupt ? ErrorCode::corrupt_message : ErrorCode::kafka_storage_error;
 }
 
-ApiError read_error(const Error& error) { return ApiError(read_error_code(error), to_string(error)); }
+ApiError read_error(const Error& error) {
+  return ApiError(read_error_code(error), to_string(error));
+}
 
 // Builds the list of aborted transactions from the batches. The list is therefore never longer than
 // the response, even if compaction has removed many nearby batches.
@@ -30,8 +32,10 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
   if (index.aborted_count() == 0) return aborted;
   for (const Slice& bytes : batches) {
     const protocol::BatchView batch = protocol::BatchView::parse(bytes).value();
-    const replication::EndedTransaction* found = index.aborted_at(batch.producer_id(), batch.last_offset());
-    if (found != nullptr && batch.count() > 0) aborted.push_back({found->producer_id, found->first_offset});
+    const replication::EndedTransaction* found =
+        index.aborted_at(batch.producer_id(), batch.last_offset());
+    if (found != nullptr && batch.count() > 0)
+      aborted.push_back({found->producer_id, found->first_offset});
   }
   std::ranges::sort(aborted, {}, &Aborted::first_offset);
   aborted.erase(std::unique(aborted.begin(), aborted.end()), aborted.end());
@@ -42,7 +46,8 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
 
 std::int64_t Partition::end_for(Reader reader) const {
   if (reader == Reader::follower) return log_->written_end();
-  if (bug(bugs::read_past_last_stable)) return high_watermark();  // Known bug: read_committed consumers see the records of open transactions.
+  // Known bug: read_committed consumers see the records of open transactions.
+  if (bug(bugs::read_past_last_stable)) return high_watermark();
   return reader == Reader::consumer ? high_watermark() : last_stable_offset();
 }
 
@@ -62,46 +67,59 @@ std::invoke_result_t<Read> Partition::read_repaired(Read&& read) {
     auto found = read();
     const bool is_damaged = !found && found.error().code == ErrorCode::corrupt_message;
     if (!is_damaged) {
-      if (!found && found.error().code == ErrorCode::kafka_storage_error && log_->has_damage()) repairs_.start();
+      if (!found && found.error().code == ErrorCode::kafka_storage_error && log_->has_damage())
+        repairs_.start();
       return found;
     }
-    const bool is_repaired = repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
+    const bool is_repaired =
+        repairs_.wait(times_repaired, give_up, [&] { return leader_epoch() != epoch; });
     // The client's epoch was checked before the repair, which may have taken long.
-    if (leader_epoch() != epoch) return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
+    if (leader_epoch() != epoch)
+      return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
     if (!is_repaired) return found;
   }
 }
 
-Outcome<PartitionRead> Partition::read(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
-                                       OnDamage on_damage, Reader reader) {
-  const auto read = [&] { return read_once(offset, max_bytes, at_least_one, from, on_damage, reader); };
+Outcome<PartitionRead> Partition::read(std::int64_t offset, std::size_t max_bytes,
+                                       bool at_least_one, ReadFrom from, OnDamage on_damage,
+                                       Reader reader) {
+  const auto read = [&] {
+    return read_once(offset, max_bytes, at_least_one, from, on_damage, reader);
+  };
   return on_damage == OnDamage::repair ? read_repaired(read) : read();
 }
 
-Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max_bytes, bool at_least_one, ReadFrom from,
-                                            OnDamage on_damage, Reader reader) {
+Outcome<PartitionRead> Partition::read_once(std::int64_t offset, std::size_t max_bytes,
+                                            bool at_least_one, ReadFrom from, OnDamage on_damage,
+                                            Reader reader) {
   TRY(check_leader_epoch(replication::no_epoch, from));
   PartitionRead read;
   read.high_watermark = high_watermark();
   read.last_stable_offset = last_stable_offset();
   read.log_start_offset = log_start_offset();
 
-  if (offset > log_->log_end() && !leads()) return ApiError(ErrorCode::offset_not_available, "this follower is behind");
+  if (offset > log_->log_end() && !leads())
+    return ApiError(ErrorCode::offset_not_available, "this follower is behind");
   // An offset between the high watermark and the log end is not an error. There are just no records
   // for the consumer yet.
   if (offset < read.log_start_offset || offset > log_->log_end()) {
-    return ApiError(ErrorCode::offset_out_of_range, "the log holds " + std::to_string(read.log_start_offset) + " to " +
-                                                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
+    return ApiError(ErrorCode::offset_out_of_range,
+                    "the log holds " + std::to_string(read.log_start_offset) + " to " +
+                        std::to_string(read.high_watermark) + ", not " + std::to_string(offset));
   }
 
-  const std::int64_t end = from == ReadFrom::any_log ? log_->acknowledgeable_end() : end_for(reader);
+  const std::int64_t end =
+      from == ReadFrom::any_log ? log_->acknowledgeable_end() : end_for(reader);
   if (offset >= end) return read;
-  const ReadLimits limits{.upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
+  const ReadLimits limits{
+      .upper_bound = end, .max_bytes = max_bytes, .min_one_batch = at_least_one};
   // A broker that repairs its log needs the empty batches too.
-  Result<ReadResult> found = on_damage == OnDamage::refuse ? log_->read(offset, limits) : log_->read_records(offset, limits);
+  Result<ReadResult> found = on_damage == OnDamage::refuse ? log_->read(offset, limits)
+                                                           : log_->read_records(offset, limits);
   if (!found) return read_error(found.error());
 
-  if (reader == Reader::committed_consumer) read.aborted = aborted_in(found->batches, log_->producers().transactions());
+  if (reader == Reader::committed_consumer)
+    read.aborted = aborted_in(found->batches, log_->producers().transactions());
   for (Slice& batch : found->batches) read.records.append(std::move(batch));
   return read;
 }
@@ -114,9 +132,10 @@ Result<std::int64_t> Partition::scrub(std::int64_t offset, std::size_t bytes) {
 
 std::optional<EpochEnd> Partition::diverging(std::int64_t offset, std::int32_t last_epoch) const {
   if (!leads()) return std::nullopt;
-  const replication::FetchCheck check =
-      replication::check_fetch(offset, last_epoch, log_->epochs(), log_->log_start(), log_->log_end());
-  return check.kind == replication::FetchCheck::Kind::diverging ? std::optional(check.diverging) : std::nullopt;
+  const replication::FetchCheck check = replication::check_fetch(
+      offset, last_epoch, log_->epochs(), log_->log_start(), log_->log_end());
+  return check.kind == replication::FetchCheck::Kind::diverging ? std::optional(check.diverging)
+                                                                : std::nullopt;
 }
 
 // --- followers ---
@@ -138,8 +157,9 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
 
-  const replication::FetchCheck check = replication::check_fetch(fetch.follower.fetch_offset, fetch.last_fetched_epoch,
-                                                                 log_->epochs(), log_->log_start(), log_->written_end());
+  const replication::FetchCheck check =
+      replication::check_fetch(fetch.follower.fetch_offset, fetch.last_fetched_epoch,
+                               log_->epochs(), log_->log_start(), log_->written_end());
   if (check.kind == replication::FetchCheck::Kind::out_of_range) {
     response.error_code = ErrorCode::offset_out_of_range;
     return response;
@@ -150,15 +170,17 @@ ReplicaRead Partition::read_for_replica(const ReplicaFetch& fetch) {
   }
 
   Result<ReadResult> found =
-      log_->read(fetch.follower.fetch_offset,
-                 {.upper_bound = log_->written_end(), .max_bytes = fetch.max_bytes, .min_one_batch = fetch.at_least_one});
+      log_->read(fetch.follower.fetch_offset, {.upper_bound = log_->written_end(),
+                                               .max_bytes = fetch.max_bytes,
+                                               .min_one_batch = fetch.at_least_one});
   // The role may have changed during a slow read.
   response.error_code = check_replica(fetch);
   if (response.error_code != ErrorCode::none) return response;
 
   if (found && must_start_over(fetch.follower, found->batches)) {
     put_bounds();
-    response.diverging = EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
+    response.diverging =
+        EpochEnd{fetch.last_fetched_epoch, std::max(log_start_offset(), fetch.follower.log_start)};
     return response;
   }
 
@@ -195,8 +217,10 @@ void Partition::rested_until(const replication::FollowerFetch& fetch, Time at) {
   if (auto* role = std::get_if<LeaderRole>(&role_)) role->rules.rested_until(fetch, at);
 }
 
-void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark, std::int64_t log_start) {
-  if (auto* role = std::get_if<LeaderRole>(&role_)) role->sent[follower] = {high_watermark, log_start};
+void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark,
+                                 std::int64_t log_start) {
+  if (auto* role = std::get_if<LeaderRole>(&role_))
+    role->sent[follower] = {high_watermark, log_start};
 }
 
 bool Partition::has_new_bounds_for(BrokerId follower) const {
@@ -208,16 +232,19 @@ bool Partition::has_new_bounds_for(BrokerId follower) const {
   return sent->second.high_watermark < role->rules.high_watermark() && is_read_by_consumers();
 }
 
-std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack, std::int64_t fetch_offset) const {
+std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
+                                                          std::int64_t fetch_offset) const {
   const replication::Leader* rules = leading();
   if (rules == nullptr || rack.empty()) return std::nullopt;
   std::vector<replication::ReplicaView> in_sync;
-  in_sync.push_back({host_.self, host_.rack_of(host_.self), log_->log_start(), log_->log_end(), host_.env.clock.now()});
+  in_sync.push_back({host_.self, host_.rack_of(host_.self), log_->log_start(), log_->log_end(),
+                     host_.env.clock.now()});
   for (const BrokerId id : rules->isr().committed().isr) {
     const auto follower = rules->followers().find(id);
     if (follower == rules->followers().end() || !follower->second.log_end()) continue;
     const auto broker = host_.brokers.find(id);
-    if (broker == host_.brokers.end() || broker->second.fenced || broker->second.shutting_down) continue;
+    if (broker == host_.brokers.end() || broker->second.fenced || broker->second.shutting_down)
+      continue;
     in_sync.push_back({.id = id,
                        .rack = host_.rack_of(id),
                        .log_start = follower->second.log_start().value_or(0),
@@ -229,22 +256,26 @@ std::optional<BrokerId> Partition::preferred_read_replica(std::string_view rack,
 
 // --- by time ---
 
-Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from, Reader reader) {
+Outcome<OffsetAndTimestamp> Partition::find_offset(std::int64_t timestamp, ReadFrom from,
+                                                   Reader reader) {
   if (timestamp < 0 && timestamp != max_timestamp) return find_offset_once(timestamp, from, reader);
   return read_repaired([&]() -> Outcome<OffsetAndTimestamp> {
     const std::int32_t epoch = leader_epoch();
     const Result<Mutex::Guard> alone = host_.searching.lock();
     if (!alone) return ApiError(alone.error());
-    if (leader_epoch() != epoch) return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
+    if (leader_epoch() != epoch)
+      return ApiError(ErrorCode::not_leader_or_follower, "the leader epoch has ended meanwhile");
     return find_offset_once(timestamp, from, reader);
   });
 }
 
-Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, ReadFrom from, Reader reader) {
+Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, ReadFrom from,
+                                                        Reader reader) {
   TRY(check_leader_epoch(replication::no_epoch, from));
   const replication::Leader* rules = leading();
   const bool end_known = rules == nullptr || rules->latest_offset_known();
-  ApiError not_yet(ErrorCode::offset_not_available, "a new leader does not know yet what its predecessor had committed");
+  ApiError not_yet(ErrorCode::offset_not_available,
+                   "a new leader does not know yet what its predecessor had committed");
   if (timestamp == latest_timestamp) {
     if (!end_known) return not_yet;
     return OffsetAndTimestamp{end_for(reader), -1, leader_epoch()};
@@ -253,13 +284,16 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
     return OffsetAndTimestamp{log_start_offset(), -1, epoch_at(log_start_offset())};
   }
   const Result<std::optional<OffsetAndTimestamp>> found =
-      timestamp == max_timestamp ? newest_record(*log_, end_for(reader)) : first_record_since(*log_, timestamp, end_for(reader));
+      timestamp == max_timestamp ? newest_record(*log_, end_for(reader))
+                                 : first_record_since(*log_, timestamp, end_for(reader));
   if (!found) return read_error(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;
   return OffsetAndTimestamp{};
 }
 
-std::int32_t Partition::epoch_at(std::int64_t offset) const { return log_->epochs().epoch_at(offset).value_or(-1); }
+std::int32_t Partition::epoch_at(std::int64_t offset) const {
+  return log_->epochs().epoch_at(offset).value_or(-1);
+}
 
 }  // namespace faultline

@@ -38,19 +38,23 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   // A leader stores its epoch on the disk before it serves requests (KAFKA-7415).
   TRY(log_->begin_epoch(state.leader_epoch));
 
-  const replication::LeaderConfig config{
-      .self = host_.self, .min_insync_replicas = config_.min_insync_replicas, .lag_time_max = host_.lag_time_max};
+  const replication::LeaderConfig config{.self = host_.self,
+                                         .min_insync_replicas = config_.min_insync_replicas,
+                                         .lag_time_max = host_.lag_time_max};
   const Time now = host_.env.clock.now();
-  role_.emplace<LeaderRole>(LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
-                                                           std::min(high_watermark_, log_->log_end()), leader_log(), now),
-                                       now,
-                                       {}});
+  role_.emplace<LeaderRole>(
+      LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
+                                     std::min(high_watermark_, log_->log_end()), leader_log(), now),
+                 now,
+                 {}});
   reachable(probes::leader_begins);
   in_sync_ = true;
-  if (host_.extents != nullptr) host_.extents->sync_soon();  // Sync the durable extents early, as after an ISR change.
-  host_.env.trace.emit(
-      began_leading,
-      {{"partition", name_}, {"epoch", state.leader_epoch}, {"end", log_->log_end()}, {"watermark", high_watermark()}});
+  // Sync the durable extents early, as after an ISR change.
+  if (host_.extents != nullptr) host_.extents->sync_soon();
+  host_.env.trace.emit(began_leading, {{"partition", name_},
+                                       {"epoch", state.leader_epoch},
+                                       {"end", log_->log_end()},
+                                       {"watermark", high_watermark()}});
 
   auto& rules = std::get<LeaderRole>(role_).rules;
   take(rules.tick(now));
@@ -90,7 +94,8 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
   if (auto* role = std::get_if<LeaderRole>(&role_)) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
-    watchers_.wake(Reader::follower);  // The leader may forget a follower's position, and the follower must then fetch again.
+    // The leader may forget a follower's position, and the follower must then fetch again.
+    watchers_.wake(Reader::follower);
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();
@@ -99,7 +104,8 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
     progress_.notify_all();  // Requests must stop waiting for a broker that is gone.
   } else if (std::holds_alternative<FollowerRole>(role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
-    // Acknowledgements wait for this replica from now on, and the throttle may have put off its next fetch.
+    // Acknowledgements wait for this replica from now on, and the throttle may have put off its
+    // next fetch.
     if (in_sync_ && !before) tell_may_fetch();
   }
 }
@@ -113,15 +119,20 @@ void Partition::tick() {
   role->rules.check_invariants();
 }
 
-void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower, std::int32_t leader_epoch) {
+void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower,
+                                         std::int32_t leader_epoch) {
   auto* role = std::get_if<LeaderRole>(&role_);
-  if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower)) return;
-  watchers_.ring_for(follower.replica);  // Reactivate the partition in the follower's fetch session first. If its idle period ended later, the follower would count as caught up until now.
+  if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower))
+    return;
+  // Reactivate the partition in the follower's fetch session first. If its idle period ended later,
+  // the follower would count as caught up until now.
+  watchers_.ring_for(follower.replica);
   take(role->rules.cannot_write(follower.replica, host_.env.clock.now()));
   role->rules.check_invariants();
 }
 
-void Partition::on_isr_response(std::int32_t leader_epoch, const replication::IsrResponse& response) {
+void Partition::on_isr_response(std::int32_t leader_epoch,
+                                const replication::IsrResponse& response) {
   auto* role = std::get_if<LeaderRole>(&role_);
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
   take(role->rules.on_response(response, host_.env.clock.now()));

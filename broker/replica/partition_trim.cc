@@ -1,4 +1,5 @@
-// Trimming: records are deleted because a client asks for it, because they are too old, or because the leader has deleted them.
+// Trimming: records are deleted because a client asks for it, because they are too old, or because
+// the leader has deleted them.
 //
 // A client's deletion is permanent only when every replica that may lead next has deleted the
 // records too, so the response waits for these replicas. A leader includes its log start in each
@@ -21,8 +22,9 @@ Outcome<Deletion> Partition::delete_records_before(std::int64_t offset) {
   const std::int64_t watermark = high_watermark();
   const std::int64_t target = offset == up_to_watermark ? watermark : offset;
   if (target < 0 || target > watermark) {
-    return ApiError(ErrorCode::offset_out_of_range,
-                    "the watermark is " + std::to_string(watermark) + ", not " + std::to_string(offset) + " or more");
+    return ApiError(ErrorCode::offset_out_of_range, "the watermark is " +
+                                                        std::to_string(watermark) + ", not " +
+                                                        std::to_string(offset) + " or more");
   }
   const Result<> deleted = log_->delete_records_before(target, watermark);
   if (!deleted) return ApiError(ErrorCode::kafka_storage_error, to_string(deleted.error()));
@@ -33,7 +35,8 @@ Outcome<std::int64_t> Partition::wait_deleted(const Deletion& deletion, Time dea
   for (;;) {
     const replication::Leader* rules = leading();
     if (rules == nullptr || rules->leader_epoch() != deletion.leader_epoch) {
-      return ApiError(ErrorCode::not_leader_or_follower, "the leader has changed: the next one may still have the records");
+      return ApiError(ErrorCode::not_leader_or_follower,
+                      "the leader has changed: the next one may still have the records");
     }
     const std::optional<std::int64_t> low = rules->low_watermark();
     if (low && *low >= deletion.offset) return *low;
@@ -53,7 +56,8 @@ Result<> Partition::tidy(Duration producer_age) {
   // This age is well above the two minutes for which producers retry a batch by default
   // (delivery.timeout.ms).
   constexpr Duration age_in_a_crowd = 300s;
-  log_->expire_producers(has_capacity_for_producer() ? producer_age : std::min(producer_age, age_in_a_crowd));
+  log_->expire_producers(has_capacity_for_producer() ? producer_age
+                                                     : std::min(producer_age, age_in_a_crowd));
   TRY(log_->apply_retention(high_watermark()));
   return log_->write_checkpoint();
 }

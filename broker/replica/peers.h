@@ -16,14 +16,17 @@ namespace faultline {
 /// received the request.
 struct Peers {
   /// Sends a Fetch request of version 17 to `leader`. Only one call per leader may be in progress.
-  std::function<Result<protocol::FetchResponse>(replication::BrokerId leader, const protocol::FetchRequest&, Time deadline)>
+  std::function<Result<protocol::FetchResponse>(replication::BrokerId leader,
+                                                const protocol::FetchRequest&, Time deadline)>
       fetch;
   /// Like `fetch`, but reads from any replica. It must not wait for a fetch that is in progress.
-  std::function<Result<protocol::FetchResponse>(replication::BrokerId replica, const protocol::FetchRequest&, Time deadline)>
+  std::function<Result<protocol::FetchResponse>(replication::BrokerId replica,
+                                                const protocol::FetchRequest&, Time deadline)>
       read;
   /// Sends the request to the active controller, one call at a time. Sets `repeated` if the request
   /// had to be sent more than once: a copy may still be carried out.
-  std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&, Time deadline, bool& repeated)>
+  std::function<Result<protocol::AlterPartitionResponse>(const protocol::AlterPartitionRequest&,
+                                                         Time deadline, bool& repeated)>
       alter_partition;
   /// Asks the leader to respond to the current fetch at once, without waiting for records. Does not
   /// suspend. May be absent.

@@ -36,7 +36,8 @@ void Replicas::learn(const metadata::ClusterImage& image, metadata::BrokerEpoch 
 }
 
 bool Replicas::is_registered() const {
-  const metadata::BrokerRecord* self = image_ == nullptr ? nullptr : image_->broker(config_.broker_id);
+  const metadata::BrokerRecord* self =
+      image_ == nullptr ? nullptr : image_->broker(config_.broker_id);
   return self != nullptr && self->broker_epoch == self_epoch_;
 }
 
@@ -69,7 +70,8 @@ void Replicas::compare() {
     for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
     for (auto& [id, slot] : slots_) {
       const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
-      if (record == nullptr || !replication::contains(record->replicas, config_.broker_id)) aim(id, slot, std::nullopt);
+      if (record == nullptr || !replication::contains(record->replicas, config_.broker_id))
+        aim(id, slot, std::nullopt);
     }
     note_reports_done();
   }
@@ -83,13 +85,15 @@ bool Replicas::learn_brokers() {
   brokers_as_of_ = image_->brokers_as_of();
   bool same = true;
   for (const auto& [id, record] : image_->brokers()) {
-    const replication::BrokerStatus status{record.broker_epoch, record.fenced, record.shutting_down};
+    const replication::BrokerStatus status{record.broker_epoch, record.fenced,
+                                           record.shutting_down};
     const auto [known, is_new] = host_.brokers.try_emplace(id, status);
     same = same && !is_new && known->second == status;
     known->second = status;
   }
   if (host_.brokers.size() == image_->brokers().size()) return !same;
-  std::erase_if(host_.brokers, [&](const auto& known) { return image_->broker(known.first) == nullptr; });
+  std::erase_if(host_.brokers,
+                [&](const auto& known) { return image_->broker(known.first) == nullptr; });
   return true;
 }
 
@@ -99,12 +103,16 @@ void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_cha
     if (!replication::contains(record.replicas, config_.broker_id)) continue;
     if (!config) config = take_throttle_lists(topic.id, settings_of(topic.name));
     Slot& slot = slots_[{record.topic_id, record.partition}];
-    const bool same_state = slot.target && slot.target->state.partition_epoch == record.partition_epoch &&
+    const bool same_state = slot.target &&
+                            slot.target->state.partition_epoch == record.partition_epoch &&
                             slot.target->state.leader_epoch == record.leader_epoch;
-    const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);  // A partition is stuck if it has lost its role although its target is unchanged.
+    // A partition is stuck if it has lost its role although its target is unchanged.
+    const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
     if (!same_state || slot.target->config != *config || stuck) {
       aim({record.topic_id, record.partition}, slot,
-          Target{.name = {topic.name, record.partition}, .state = state_of(record), .config = *config});
+          Target{.name = {topic.name, record.partition},
+                 .state = state_of(record),
+                 .config = *config});
     } else if (brokers_changed && slot.partition != nullptr) {
       slot.partition->learn(slot.target->state, slot.target->config.min_insync_replicas);
     }
@@ -124,7 +132,8 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
 // Returns the settings without the lists of throttled replicas, because the lists grow with the
 // number of partitions, and each partition copies the settings.
 TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config) {
-  follower_throttle_.add_list(topic, std::exchange(config.follower_replication_throttled_replicas, {}));
+  follower_throttle_.add_list(topic,
+                              std::exchange(config.follower_replication_throttled_replicas, {}));
   leader_throttle_.add_list(topic, std::exchange(config.leader_replication_throttled_replicas, {}));
   return config;
 }
@@ -151,7 +160,8 @@ bool Replicas::carried_out(const Slot& slot) {
   const Partition& partition = *slot.partition;
   const replication::PartitionState& state = slot.target->state;
   if (!partition.configured() || partition.config() != slot.target->config) return false;
-  if (state.leader == replication::no_broker) return partition.leader_epoch() == replication::no_epoch;
+  if (state.leader == replication::no_broker)
+    return partition.leader_epoch() == replication::no_epoch;
   return partition.leader_epoch() == state.leader_epoch && partition.leader() == state.leader;
 }
 
@@ -160,7 +170,8 @@ bool Replicas::carried_out(const Slot& slot) {
 /// operations of the failed attempt may still change its files.
 bool Replicas::hopeless(const Slot& slot) {
   if (!slot.target) return false;  // The removal of a partition is retried until it succeeds.
-  return slot.offline || (slot.bad_log && !slot.damage) || (slot.partition != nullptr && slot.partition->log().fenced());
+  return slot.offline || (slot.bad_log && !slot.damage) ||
+         (slot.partition != nullptr && slot.partition->log().fenced());
 }
 
 void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
@@ -207,18 +218,21 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
   }
 }
 
-// A replica that cannot create its log, or cannot begin to follow, never fetches. Its leader must not wait for it.
+// A replica that cannot create its log, or cannot begin to follow, never fetches. Its leader must
+// not wait for it.
 void Replicas::report_failed_step(const TopicIdPartition& id, const Slot& slot) {
   if (!slot.target || (slot.partition != nullptr && slot.partition->following() != nullptr)) return;
   const replication::PartitionState& state = slot.target->state;
   if (state.leader == replication::no_broker || state.leader == config_.broker_id) return;
-  if (replication::contains(state.isr, config_.broker_id)) fetcher_of(state.leader).report_unwritable(id, state.leader_epoch);
+  if (replication::contains(state.isr, config_.broker_id))
+    fetcher_of(state.leader).report_unwritable(id, state.leader_epoch);
 }
 
 /// Moves one partition towards its target. Suspends, so the target may have changed on return.
 Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   const Target target = *slot.target;
-  if (slot.offline && slot.partition != nullptr) take_offline(id, slot);  // The partition was being opened when its directory failed.
+  // The partition was being opened when its directory failed.
+  if (slot.offline && slot.partition != nullptr) take_offline(id, slot);
   retire_leaving(slot);
   if (slot.offline) return {};
   if (slot.damage) {
@@ -228,9 +242,11 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   }
   if (slot.bad_log) return Error(Errc::corrupt, "its log cannot be opened");
 
-  const bool follows = target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
+  const bool follows =
+      target.state.leader != replication::no_broker && target.state.leader != config_.broker_id;
   if (slot.salvaged && follows) {
-    close_damaged(*slot.partition, -1);  // The leader may have the records that an operator has discarded on this replica.
+    // The leader may have the records that an operator has discarded on this replica.
+    close_damaged(*slot.partition, -1);
     return {};
   }
   if (slot.partition == nullptr) TRY(make(id, slot, target));
@@ -238,8 +254,10 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
 
   const std::shared_ptr<Partition> partition = slot.partition;
   if (partition->leader_epoch() != target.state.leader_epoch) partition->end_role();
-  if (!partition->configured() || partition->config() != target.config) TRY(partition->configure(target.config));
-  if (target.state.leader == replication::no_broker || !slot.target || *slot.target != target) return {};
+  if (!partition->configured() || partition->config() != target.config)
+    TRY(partition->configure(target.config));
+  if (target.state.leader == replication::no_broker || !slot.target || *slot.target != target)
+    return {};
   if (replication::contains(target.state.isr, config_.broker_id)) slot.former_end.reset();
   if (partition->leader_epoch() == target.state.leader_epoch) {
     partition->learn(target.state, target.config.min_insync_replicas);
@@ -256,7 +274,8 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
 
 Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& target) {
   // A topic of the same name may still use the directory while that topic is being deleted.
-  TRY(slots_changed_.wait_until([&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
+  TRY(slots_changed_.wait_until(
+      [&] { return !slot.target || slot.name == target.name || !names_.contains(target.name); }));
   if (!slot.target) return {};
   // The controller applies its own limit, which may be higher.
   if (slot.name != target.name && names_.size() >= config_.partitions_max)
@@ -266,7 +285,8 @@ Result<> Replicas::make(const TopicIdPartition& id, Slot& slot, const Target& ta
   const HeldPermits permit(directory_changes_, 1);
   const LogConfig config = log_config_of(target.config, config_.disk_timeout);
   std::unique_ptr<PartitionLog> log = TRY(directory_.create_log(target.name, id.topic_id, config));
-  slot.partition = std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
+  slot.partition =
+      std::make_shared<Partition>(host_, id.topic_id, target.name, target.config, std::move(log));
   return slot.partition->configure(target.config);
 }
 
@@ -300,7 +320,8 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
 /// Errors: cancelled.
 Result<> Replicas::wait_for_other_target(const Slot& slot, Duration longest) {
   const std::uint64_t version = slot.version;
-  const Result<> woken = slots_changed_.wait_until([&] { return slot.version != version; }, after(env_.clock.now(), longest));
+  const Result<> woken = slots_changed_.wait_until([&] { return slot.version != version; },
+                                                   after(env_.clock.now(), longest));
   return !woken && woken.error() == Errc::cancelled ? woken : Result<>();
 }
 

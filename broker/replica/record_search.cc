@@ -10,13 +10,14 @@ namespace {
 /// Calls `visit` for each record from the log start on, until `visit` returns false.
 template <class Visit>
 Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch, Visit&& visit) {
-  protocol::RecordIterator records =
-      TRY(protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, maybe_yield));
+  protocol::RecordIterator records = TRY(
+      protocol::RecordIterator::open(batch, protocol::decompressed_bytes_max_default, maybe_yield));
   std::int32_t count = 0;
   for (protocol::RawRecord record; TRY(records.next(record));) {
     if (++count % protocol::records_per_slice == 0) maybe_yield();
     if (records.offset_of(record) < log.log_start()) continue;
-    if (!visit(OffsetAndTimestamp{records.offset_of(record), records.timestamp_of(record), batch.partition_leader_epoch()}))
+    if (!visit(OffsetAndTimestamp{records.offset_of(record), records.timestamp_of(record),
+                                  batch.partition_leader_epoch()}))
       return {};
   }
   return {};
@@ -24,9 +25,12 @@ Result<> visit_records(const PartitionLog& log, const protocol::BatchView& batch
 
 }  // namespace
 
-Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log, std::int64_t timestamp_ms, std::int64_t end) {
+Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log,
+                                                             std::int64_t timestamp_ms,
+                                                             std::int64_t end) {
   for (std::int64_t from = 0;;) {
-    const std::optional<TimestampPosition> position = TRY(log.find_timestamp(timestamp_ms, end, from));
+    const std::optional<TimestampPosition> position =
+        TRY(log.find_timestamp(timestamp_ms, end, from));
     if (!position) return std::optional<OffsetAndTimestamp>();
     const protocol::BatchView batch = TRY(protocol::BatchView::parse(position->batch));
     std::optional<OffsetAndTimestamp> found;
@@ -51,7 +55,8 @@ Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::
     }));
     // Compaction may have emptied the batch since the search.
     if (batch.base_offset() >= log.log_start() && batch.count() > 0) return newest;
-    from = batch.next_offset();  // The remaining records of this batch may not include the newest record.
+    // The remaining records of this batch may not include the newest record.
+    from = batch.next_offset();
   }
 }
 

@@ -22,20 +22,29 @@ constexpr std::int32_t growth = 16;
 
 }  // namespace
 
-ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config, BrokerId leader,
-                               CatchUpThrottle& throttle)
-    : env_(env), peers_(peers), config_(config), leader_(leader), throttle_(throttle), bytes_max_(config.bytes_max) {}
+ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config,
+                               BrokerId leader, CatchUpThrottle& throttle)
+    : env_(env),
+      peers_(peers),
+      config_(config),
+      leader_(leader),
+      throttle_(throttle),
+      bytes_max_(config.bytes_max) {}
 
 void ReplicaFetcher::add(Partition& partition) {
-  // During a fetch the partition may have been removed and created again: the entry may be the old one.
-  if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second) at_rest_.erase(partition.id());
+  // During a fetch the partition may have been removed and created again: the entry may be the old
+  // one.
+  if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second)
+    at_rest_.erase(partition.id());
   news_.set();
   // After a failover, producers wait until this partition is fetched. So the partition must not
   // wait for the long poll of idle partitions.
   if (!waiting_ || partition.fetch_due(leader_) == no_deadline) return;
-  // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss has ended the connection.
+  // The fetcher also interrupts a request of an older epoch: only a write shows that a power loss
+  // has ended the connection.
   const auto asked = asked_.find(partition.id());
-  if (asked != asked_.end() && asked->second.position.leader_epoch == partition.leader_epoch()) return;
+  if (asked != asked_.end() && asked->second.position.leader_epoch == partition.leader_epoch())
+    return;
   waiting_ = false;
   if (peers_.interrupt_fetch) peers_.interrupt_fetch(leader_);
 }
@@ -63,8 +72,11 @@ void ReplicaFetcher::run() {
 
     // The request waits at the leader only until another partition can join.
     const Time now = env_.clock.now();
-    const Duration wait = asked_.empty() ? Duration(0) : std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
-    round.request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
+    const Duration wait =
+        asked_.empty() ? Duration(0)
+                       : std::min(config_.wait_max, std::max(Duration(0), round.next_due - now));
+    round.request.max_wait_ms =
+        static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(wait).count());
     const Time deadline = after(now, wait + config_.timeout);
 
     waiting_ = wait > late_log_timeout;
@@ -84,7 +96,8 @@ void ReplicaFetcher::run() {
 
 void ReplicaFetcher::take_in_failure(const Result<protocol::FetchResponse>& response) {
   if (!response && response.error() == Errc::timed_out) ask_for_less();
-  const std::string_view why = response ? protocol::to_string(response->error_code) : to_string(response.error().code);
+  const std::string_view why =
+      response ? protocol::to_string(response->error_code) : to_string(response.error().code);
   env_.trace.emit(fetch_failed, {{"leader", leader_}, {"why", why}});
   // A leader may end a session at any time, which is no reason to pause.
   const bool lost_only_session = response && session_epoch_ != fetch_cache::opening_epoch;
@@ -101,9 +114,13 @@ void ReplicaFetcher::end_session() {
   bounds_.clear();
 }
 
-void ReplicaFetcher::ask_for_less() { bytes_max_ = std::max(bytes_max_ / 2, std::min(least_bytes_max, config_.bytes_max)); }
+void ReplicaFetcher::ask_for_less() {
+  bytes_max_ = std::max(bytes_max_ / 2, std::min(least_bytes_max, config_.bytes_max));
+}
 
-void ReplicaFetcher::ask_for_more() { bytes_max_ += std::min(std::max(bytes_max_ / growth, 1), config_.bytes_max - bytes_max_); }
+void ReplicaFetcher::ask_for_more() {
+  bytes_max_ += std::min(std::max(bytes_max_ / growth, 1), config_.bytes_max - bytes_max_);
+}
 
 // Waits briefly for busy logs, because partitions that were fetched together can usually be fetched
 // together again.
@@ -119,7 +136,8 @@ Result<> ReplicaFetcher::wait_for_logs() {
 }
 
 bool ReplicaFetcher::any_busy() const {
-  return std::ranges::any_of(active_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
+  return std::ranges::any_of(
+      active_, [&](const auto& entry) { return entry.second->waits_for_disk(leader_); });
 }
 
 ReplicaFetcher::Round ReplicaFetcher::gather() {
@@ -136,7 +154,8 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   round.request.max_bytes = bytes_max_;
   round.request.session_id = session_id_;
   round.request.session_epoch = session_epoch_;
-  if (session_epoch_ != fetch_cache::opening_epoch && env_.buggify.fires("fetcher.wrong_session_epoch"))
+  if (session_epoch_ != fetch_cache::opening_epoch &&
+      env_.buggify.fires("fetcher.wrong_session_epoch"))
     round.request.session_epoch = fetch_cache::next_epoch(session_epoch_);
   if (broker_epoch_ == metadata::no_broker_epoch) return round;
 
@@ -161,11 +180,13 @@ void ReplicaFetcher::forget(Round& round, const TopicIdPartition& id) {
   if (asked_.erase(id) == 0) return;
   bounds_.erase(id);
   auto& topics = round.request.forgotten_topics_data;
-  if (topics.empty() || topics.back().topic_id != id.topic_id) topics.emplace_back().topic_id = id.topic_id;
+  if (topics.empty() || topics.back().topic_id != id.topic_id)
+    topics.emplace_back().topic_id = id.topic_id;
   topics.back().partitions.push_back(id.partition);
 }
 
-void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now) {
+void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id,
+                            const std::shared_ptr<Partition>& partition, Time now) {
   Time due = partition->fetch_due(leader_);
   // An administrator may remove the throttle long before its delay ends, so the fetcher checks
   // again periodically.
@@ -173,13 +194,15 @@ void ReplicaFetcher::add_to(Round& round, const TopicIdPartition& id, const std:
     due = std::max(due, std::min(throttle_.due(id, now), after(now, config_.wait_max)));
   }
   if (due > now) {
-    round.next_due = std::min(round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_timeout) : due);
+    round.next_due = std::min(
+        round.next_due, partition->waits_for_disk(leader_) ? after(now, late_log_timeout) : due);
     return forget(round, id);
   }
 
   const replication::FetchPosition position = partition->fetch_position();
   auto& topics = round.request.topics;
-  if (topics.empty() || topics.back().topic_id != id.topic_id) topics.emplace_back().topic_id = id.topic_id;
+  if (topics.empty() || topics.back().topic_id != id.topic_id)
+    topics.emplace_back().topic_id = id.topic_id;
   auto& wanted = topics.back().partitions.emplace_back();
   wanted.partition = id.partition;
   wanted.current_leader_epoch = position.leader_epoch;
@@ -204,22 +227,25 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       round.named.erase(id);
       look_at(partition);
 
-      if (result.error_code == ErrorCode::none && result.diverging_epoch == decltype(result.diverging_epoch){}) {
+      if (result.error_code == ErrorCode::none &&
+          result.diverging_epoch == decltype(result.diverging_epoch){}) {
         bounds_[id] = {result.high_watermark, result.log_start_offset};
       } else {
         bounds_.erase(id);
       }
 
       if (!result.records.empty()) {
-        if (!partition.in_sync()) throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
+        if (!partition.in_sync())
+          throttle_.took(id, static_cast<std::int64_t>(result.records.size()), env_.clock.now());
         (partition.in_sync() ? in_sync_took : late_took) = true;
         // The leader stops at the first partition that does not fit. The next request starts there.
         start_at_[partition.in_sync()] = {id.topic_id, id.partition + 1};
       }
 
       if (result.error_code != ErrorCode::none) {
-        emit_event(env_.trace, FetchRefused{partition.name(), protocol::to_string(result.error_code),
-                                            asked->second.position.leader_epoch, partition.leader_epoch()});
+        emit_event(env_.trace,
+                   FetchRefused{partition.name(), protocol::to_string(result.error_code),
+                                asked->second.position.leader_epoch, partition.leader_epoch()});
       }
       partition.fetched(asked->second.position, result);
     }
@@ -247,7 +273,8 @@ void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
   // This replica may still be deleting records below the leader's log start, and the deletion may
   // fail. Each response triggers another attempt.
   const bool has_deleted = partition.log_start_offset() >= repeated.log_start_offset;
-  const bool is_as_asked = partition.fetch_position() == asked.position && partition.log_start_offset() == asked.log_start;
+  const bool is_as_asked = partition.fetch_position() == asked.position &&
+                           partition.log_start_offset() == asked.log_start;
   if (has_deleted && is_as_asked) at_rest_.insert(active_.extract(id));
 }
 

@@ -1,16 +1,19 @@
 // ReplicaFetcher fetches all partitions that this broker replicates from one leader. It sends one
 // request at a time.
 //
-// A request asks for every partition whose log is ready for more, and waits at the leader until there is something, so that an
-// idle pair of brokers exchanges two requests a second, however many partitions they share. The fetcher appends the response to
-// all logs at once, and then waits for their syncs together. A log whose sync is slower than the others, or that has to be cut
-// first, does not delay them for long: the next request leaves it out, and does not wait at the leader, so that the log can join
-// again soon.
+// A request asks for every partition whose log is ready for more, and waits at the leader until
+// there is something, so that an idle pair of brokers exchanges two requests a second, however many
+// partitions they share. The fetcher appends the response to all logs at once, and then waits for
+// their syncs together. A log whose sync is slower than the others, or that has to be cut first,
+// does not delay them for long: the next request leaves it out, and does not wait at the leader, so
+// that the log can join again soon.
 //
-// The requests form a fetch session (KIP-227), so that an idle partition costs nothing. A partition is *at rest* when the leader
-// has left it out of the response to a request that named it. Requests do not name it until the leader reports it again, or its
-// log or role changes here. The leader takes each request to repeat the last position of such a partition. So before a request is
-// sent, each partition that has changed is named anew, or removed from the session. After any failure a new session begins.
+// The requests form a fetch session (KIP-227), so that an idle partition costs nothing. A partition
+// is *at rest* when the leader has left it out of the response to a request that named it. Requests
+// do not name it until the leader reports it again, or its log or role changes here. The leader
+// takes each request to repeat the last position of such a partition. So before a request is sent,
+// each partition that has changed is named anew, or removed from the session. After any failure a
+// new session begins.
 //
 // Responses have a limited size. In-sync partitions come first, since producers wait for them.
 // Within each class, partitions that got nothing last time come first. On a slow network the
@@ -38,22 +41,23 @@ namespace faultline {
 struct FetcherConfig {
   BrokerId self = replication::no_broker;
   Duration wait_max{};  // The time for which a request waits at the leader for new data.
-  Duration timeout{};  // The time to wait for a response, in addition to wait_max.
+  Duration timeout{};   // The time to wait for a response, in addition to wait_max.
   std::int32_t bytes_max = 0;
   std::int32_t partition_bytes_max = 0;
 };
 
 class ReplicaFetcher {
  public:
-  ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config, BrokerId leader, CatchUpThrottle& throttle);
+  ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config, BrokerId leader,
+                 CatchUpThrottle& throttle);
 
   /// Adds a partition that now follows this leader, or that may be fetched again. Does not suspend.
   void add(Partition& partition);
   /// Call this when the partition's fetch may have changed. The next request names the partition or
   /// removes it from the session.
   void look_at(const Partition& partition);
-  /// The next request tells the leader that this broker cannot write the partition. That request may be lost, so call this after
-  /// each failed attempt. Does not suspend.
+  /// The next request tells the leader that this broker cannot write the partition. That request
+  /// may be lost, so call this after each failed attempt. Does not suspend.
   void report_unwritable(const TopicIdPartition& id, std::int32_t leader_epoch);
   void set_broker_epoch(metadata::BrokerEpoch epoch) {
     if (std::exchange(broker_epoch_, epoch) != epoch) news_.set();
@@ -82,7 +86,8 @@ class ReplicaFetcher {
   Round gather();
   void ask_for_less();
   void ask_for_more();
-  void add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition, Time now);
+  void add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition,
+              Time now);
   void forget(Round& round, const TopicIdPartition& id);
   Result<> wait_for_logs();
   bool any_busy() const;
@@ -102,8 +107,10 @@ class ReplicaFetcher {
   // Each partition is in one of these two maps. The next request considers only active partitions.
   std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;
   std::map<TopicIdPartition, std::shared_ptr<Partition>> at_rest_;
-  std::int32_t session_id_ = fetch_cache::no_session;  // A request with the opening epoch closes the session with this id.
-  std::int32_t session_epoch_ = fetch_cache::opening_epoch;  // The session epoch of the next request.
+  /// A request with the opening epoch closes the session with this id.
+  std::int32_t session_id_ = fetch_cache::no_session;
+  /// The session epoch of the next request.
+  std::int32_t session_epoch_ = fetch_cache::opening_epoch;
   metadata::BrokerEpoch session_broker_epoch_ = metadata::no_broker_epoch;
   /// Partitions to report in the next request, with their leader epochs.
   std::map<TopicIdPartition, std::int32_t> unwritable_;
@@ -117,7 +124,8 @@ class ReplicaFetcher {
   /// response.
   bool late_first_ = false;
   std::int32_t bytes_max_;  // The size limit of the next response.
-  bool waiting_ = false;  // True if the request may be in a long poll at the leader and has not been interrupted.
+  /// True if the request may be in a long poll at the leader and has not been interrupted.
+  bool waiting_ = false;
   Event news_;
 };
 

@@ -23,7 +23,8 @@ constexpr std::uint64_t openings_at_once = 8;
 
 }  // namespace
 
-Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConfig& config, Peers peers)
+Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConfig& config,
+                   Peers peers)
     : env_(env),
       directory_(directory),
       config_(config),
@@ -37,12 +38,17 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
             .brokers = {},
             .rack_of =
                 [this](BrokerId id) {
-                  const metadata::BrokerRecord* broker = image_ == nullptr ? nullptr : image_->broker(id);
-                  return broker == nullptr || !broker->rack ? std::string_view() : std::string_view(*broker->rack);
+                  const metadata::BrokerRecord* broker =
+                      image_ == nullptr ? nullptr : image_->broker(id);
+                  return broker == nullptr || !broker->rack ? std::string_view()
+                                                            : std::string_view(*broker->rack);
                 },
-            .propose = [this](Partition& partition,
-                              const replication::IsrProposal& proposal) { isr_updates_.submit(partition, proposal); },
-            .may_fetch = [this](Partition& partition, BrokerId leader) { fetcher_of(leader).add(partition); },
+            .propose =
+                [this](Partition& partition, const replication::IsrProposal& proposal) {
+                  isr_updates_.submit(partition, proposal);
+                },
+            .may_fetch = [this](Partition& partition,
+                                BrokerId leader) { fetcher_of(leader).add(partition); },
             .fetch_changed =
                 [this](Partition& partition, BrokerId leader) {
                   if (const auto fetcher = fetchers_.find(leader); fetcher != fetchers_.end())
@@ -50,7 +56,8 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
                 },
             .cannot_write =
                 [this](Partition& partition) {
-                  fetcher_of(partition.leader()).report_unwritable(partition.id(), partition.leader_epoch());
+                  fetcher_of(partition.leader())
+                      .report_unwritable(partition.id(), partition.leader_epoch());
                 },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
             .repair = [this](Partition& partition) { repair(partition); },
@@ -66,11 +73,12 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
 
 Replicas::~Replicas() { directory_.directories().on_failure({}); }
 
-Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories& directory, const ReplicasConfig& config,
-                                                 Peers peers) {
+Result<std::unique_ptr<Replicas>> Replicas::open(Env& env, PartitionDirectories& directory,
+                                                 const ReplicasConfig& config, Peers peers) {
   std::unique_ptr<Replicas> replicas(new Replicas(env, directory, config, std::move(peers)));
   TRY(replicas->open_logs());
-  if (!directory.directories().can_take_logs()) return *directory.directories().all().back().failure;
+  if (!directory.directories().can_take_logs())
+    return *directory.directories().all().back().failure;
   Replicas* self = replicas.get();
   directory.directories().on_failure([self] { self->follow_directories(); });
   self->tasks_.spawn("replicas.metadata", [self] { self->follow_metadata(); });
@@ -107,14 +115,16 @@ Result<> Replicas::open_logs() {
 Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   const TopicConfig& settings = config_.topic_defaults;
   const PartitionDirectories::FoundDirectory found{slot.name, id.topic_id};
-  PartitionDirectories::FoundLog opened = TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout)));
+  PartitionDirectories::FoundLog opened =
+      TRY(directory_.open_log(found, log_config_of(settings, config_.disk_timeout)));
   const std::string name = to_string(slot.name);
 
   if (opened.refused && !slot.damage) {
     const Result<DamagedLog> log = directory_.open_damaged(found);
     const Result<DurableExtent> former = log ? log->former_extent() : log.error();
-    slot.damage =
-        Damage{.offset = {}, .former_end = former ? controller::LogEnd{former->leader_epoch, former->end} : unknown_end};
+    slot.damage = Damage{
+        .offset = {},
+        .former_end = former ? controller::LogEnd{former->leader_epoch, former->end} : unknown_end};
   }
   if (opened.refused) {
     slot.damage->offset = opened.report.damaged_segment;
@@ -132,7 +142,8 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   if (slot.bad_log) {
     env_.trace.emit(partition_offline, {{"partition", name}});
   } else {
-    slot.partition = std::make_shared<Partition>(host_, id.topic_id, slot.name, settings, std::move(opened.log));
+    slot.partition =
+        std::make_shared<Partition>(host_, id.topic_id, slot.name, settings, std::move(opened.log));
   }
   return {};
 }
@@ -150,9 +161,12 @@ void Replicas::add_missing_logs() {
     slot.bad_log = true;
     slot.offline = directory_.directories().is_offline(id);
     slot.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
-    if (slot.offline && !extent) slot.damage->former_end = unknown_end;  // The offline directory may come back with records.
+    // The offline directory may come back with records.
+    if (slot.offline && !extent) slot.damage->former_end = unknown_end;
     if (slot.offline) continue;
-    env_.trace.emit(log_missing, {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
+    env_.trace.emit(
+        log_missing,
+        {{"topic_id", to_string(id.topic_id)}, {"index", id.partition}, {"end", former.end}});
   }
 }
 
@@ -171,27 +185,36 @@ const Replicas::Losses& Replicas::begin_registration() {
   return reported_;
 }
 
-// These messages are repeated for each partition of a request, so they do not contain names, which may be long.
-Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic, std::int32_t index) const {
+// These messages are repeated for each partition of a request, so they do not contain names, which
+// may be long.
+Outcome<std::shared_ptr<Partition>> Replicas::in_slot(const metadata::TopicImage& topic,
+                                                      std::int32_t index) const {
   if (index < 0 || static_cast<std::size_t>(index) >= topic.partitions.size()) {
     return ApiError(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
   }
   const auto found = slots_.find({topic.id, index});
-  if (found == slots_.end()) return ApiError(ErrorCode::not_leader_or_follower, "this broker has no replica of it");
-  if (found->second.bad_log) return ApiError(ErrorCode::kafka_storage_error, "the partition's log cannot be opened");
-  if (found->second.partition == nullptr) return ApiError(ErrorCode::not_leader_or_follower, "the replica is being made");
+  if (found == slots_.end())
+    return ApiError(ErrorCode::not_leader_or_follower, "this broker has no replica of it");
+  if (found->second.bad_log)
+    return ApiError(ErrorCode::kafka_storage_error, "the partition's log cannot be opened");
+  if (found->second.partition == nullptr)
+    return ApiError(ErrorCode::not_leader_or_follower, "the replica is being made");
   return found->second.partition;
 }
 
-Outcome<std::shared_ptr<Partition>> Replicas::partition(std::string_view topic, std::int32_t index) const {
+Outcome<std::shared_ptr<Partition>> Replicas::partition(std::string_view topic,
+                                                        std::int32_t index) const {
   const metadata::TopicImage* found = image_ == nullptr ? nullptr : image_->topic(topic);
-  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  if (found == nullptr)
+    return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   return in_slot(*found, index);
 }
 
-Outcome<std::shared_ptr<Partition>> Replicas::partition(const Uuid& topic, std::int32_t index) const {
+Outcome<std::shared_ptr<Partition>> Replicas::partition(const Uuid& topic,
+                                                        std::int32_t index) const {
   const metadata::TopicImage* found = image_ == nullptr ? nullptr : image_->topic(topic);
-  if (found == nullptr) return ApiError(ErrorCode::unknown_topic_id, "no topic with id " + to_string(topic));
+  if (found == nullptr)
+    return ApiError(ErrorCode::unknown_topic_id, "no topic with id " + to_string(topic));
   return in_slot(*found, index);
 }
 
@@ -226,7 +249,8 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   const Slot& slot = found->second;
   if (slot.damage) {
     const bool may_come_back = directory_.directories().is_offline(id);
-    return controller::LogState{.end = controller::no_log, .torn = may_come_back, .former_end = slot.damage->former_end};
+    return controller::LogState{
+        .end = controller::no_log, .torn = may_come_back, .former_end = slot.damage->former_end};
   }
   if (slot.partition == nullptr || slot.partition->log().fenced()) return std::nullopt;
   const PartitionLog& log = slot.partition->log();
@@ -237,21 +261,27 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
   const bool torn = slot.torn || slot.salvaged || reported_.all_torn;
   const bool was_reported = torn || std::ranges::binary_search(reported_.damaged, id);
   const std::int32_t written = replication::epoch_held(held, log.noted_high_watermark());
-  const std::int32_t epoch = was_reported && held.start < held.end ? log.epochs().latest().value_or(written) : written;
-  return controller::LogState{.end = {epoch, log.log_end()}, .torn = torn, .former_end = slot.former_end};
+  const std::int32_t epoch =
+      was_reported && held.start < held.end ? log.epochs().latest().value_or(written) : written;
+  return controller::LogState{
+      .end = {epoch, log.log_end()}, .torn = torn, .former_end = slot.former_end};
 }
 
-// Also notes the damage on the disk, if that still works: after a failed sync the log may lack acknowledged records.
+// Also notes the damage on the disk, if that still works: after a failed sync the log may lack
+// acknowledged records.
 void Replicas::note_failure(Partition& partition) {
   // A truncation has found damage. The disk works, and the other logs are unaffected.
   if (partition.log().fence_reason() == Errc::corrupt) {
     const std::optional<LogDamage> damage = partition.log().take_damage();
     return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
   }
-  jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] { static_cast<void>(kept->log().note_damage()); });
+  jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] {
+    static_cast<void>(kept->log().note_damage());
+  });
   LogDirectories& directories = directory_.directories();
   LogDirectory* const home = directories.home_of(partition.id());
-  if (home != nullptr && home != &directories.first()) return directories.fail(*home, partition.log().fence_reason());
+  if (home != nullptr && home != &directories.first())
+    return directories.fail(*home, partition.log().fence_reason());
   if (disk_failure_) return;
   disk_failure_ = partition.log().fence_reason();
   if (failure_listener_) failure_listener_();
@@ -269,7 +299,8 @@ void Replicas::repair(Partition& partition) {
   jobs_.spawn("replicas.repair", [this, kept = partition.shared_from_this()] {
     // Use half of the read's timeout, which leaves time to ask a second broker if the first does
     // not respond.
-    Repair in_place(env_, peers_, *kept, {others_with(kept->id()), self_epoch_, config_.fetch_timeout / 2});
+    Repair in_place(env_, peers_, *kept,
+                    {others_with(kept->id()), self_epoch_, config_.fetch_timeout / 2});
     if (const std::optional<std::int64_t> offset = in_place.run()) close_damaged(*kept, *offset);
   });
 }

@@ -8,8 +8,10 @@
 // has taken effect.
 //
 //   image -> learn() -> compare -> a fiber for each partition that changes -> Partition
-//                                    fetchers, one for each leader         -> Partition   (replica_fetcher.h)
-//                                    IsrUpdates, one for the broker        <- Partition   (isr_updates.h)
+//                                    fetchers, one for each leader         -> Partition
+//                                    (replica_fetcher.h)
+//                                    IsrUpdates, one for the broker        <- Partition
+//                                    (isr_updates.h)
 //
 // The metadata is stale until it contains the registration of this incarnation. The broker does not
 // lead, follow or delete anything based on stale metadata.
@@ -44,17 +46,19 @@ struct ReplicasConfig {
   Duration disk_timeout{30s};
   Duration lag_time_max{30s};      // replica.lag.time.max.ms
   Duration fetch_wait_max{500ms};  // replica.fetch.wait.max.ms
-  Duration fetch_backoff{200ms};  // The pause after a failed fetch (replica.fetch.backoff.ms).
+  Duration fetch_backoff{200ms};   // The pause after a failed fetch (replica.fetch.backoff.ms).
   /// The timeout for a response, in addition to the wait. A leader may disappear without notice.
   Duration fetch_timeout{5s};
-  std::int32_t fetch_bytes_max = 10 << 20;                             // replica.fetch.response.max.bytes
-  std::int32_t partition_bytes_max = 1 << 20;                          // replica.fetch.max.bytes
-  std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;  // The initial value of follower.replication.throttled.rate.
-  std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;  // The initial value of leader.replication.throttled.rate.
-  Duration scrub_interval = std::chrono::hours(7 * 24);                // log.scrub.interval.ms
-  std::size_t partitions_max = SIZE_MAX;                               // max.partitions.per.broker
-  std::size_t producers_max = SIZE_MAX;                                // max.producers.per.partition
-  bool awaits_first_batches = true;  // See OwnFeatures::defers_after_refusal.
+  std::int32_t fetch_bytes_max = 10 << 20;     // replica.fetch.response.max.bytes
+  std::int32_t partition_bytes_max = 1 << 20;  // replica.fetch.max.bytes
+  /// The initial value of follower.replication.throttled.rate.
+  std::int64_t follower_bytes_per_second = CatchUpThrottle::no_limit;
+  /// The initial value of leader.replication.throttled.rate.
+  std::int64_t leader_bytes_per_second = CatchUpThrottle::no_limit;
+  Duration scrub_interval = std::chrono::hours(7 * 24);  // log.scrub.interval.ms
+  std::size_t partitions_max = SIZE_MAX;                 // max.partitions.per.broker
+  std::size_t producers_max = SIZE_MAX;                  // max.producers.per.partition
+  bool awaits_first_batches = true;                      // See OwnFeatures::defers_after_refusal.
   /// Returns the settings of a topic. Needed only if they are more than the defaults above plus the
   /// topic's overrides.
   std::function<TopicConfig(const metadata::ClusterImage&, std::string_view topic)> topic_config;
@@ -62,9 +66,10 @@ struct ReplicasConfig {
 
 class Replicas {
  public:
-  /// Opens and recovers every log of the directory. Suspends. Errors: as the disk; a log that is damaged is no error.
-  static Result<std::unique_ptr<Replicas>> open(Env& env, PartitionDirectories& directory, const ReplicasConfig& config,
-                                                Peers peers);
+  /// Opens and recovers every log of the directory. Suspends. Errors: as the disk; a log that is
+  /// damaged is no error.
+  static Result<std::unique_ptr<Replicas>> open(Env& env, PartitionDirectories& directory,
+                                                const ReplicasConfig& config, Peers peers);
   ~Replicas();
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
@@ -93,10 +98,13 @@ class Replicas {
   /// Returns the number of metadata records that have been applied.
   std::int64_t applied() const { return applied_; }
   /// Sets a listener that is called with applied() when that changes. It must not suspend.
-  void on_applied(std::function<void(std::int64_t applied)> listener) { applied_listener_ = std::move(listener); }
+  void on_applied(std::function<void(std::int64_t applied)> listener) {
+    applied_listener_ = std::move(listener);
+  }
   /// Suspends until applied() is at least `applied`. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
-  /// Suspends until there are newer metadata, or a partition of an internal topic begins or ceases to lead. Errors: cancelled.
+  /// Suspends until there are newer metadata, or a partition of an internal topic begins or ceases
+  /// to lead. Errors: cancelled.
   Result<> wait_for_change() { return host_.changed.wait(); }
   BrokerId broker_id() const { return config_.broker_id; }
   /// Returns whether the metadata contain the registration of this incarnation. Older metadata may
@@ -151,9 +159,10 @@ class Replicas {
   struct Damage {
     /// An offset in the damaged segment. Unset if no part of the log is worth keeping.
     std::optional<std::int64_t> offset;
-    controller::LogEnd former_end;  // The end of the log before it was damaged.
+    controller::LogEnd former_end;           // The end of the log before it was damaged.
     std::int64_t committed_end = INT64_MAX;  // No record at or after this offset is committed.
-    bool may_pass = false;  // Whether a disk read failed while the log was being opened. Such a failure may be transient.
+    // Whether a disk read failed while the log was being opened. Such a failure may be transient.
+    bool may_pass = false;
     int attempts = 0;  // The number of attempts to restore the log.
   };
   static constexpr controller::LogEnd unknown_end{INT32_MAX, INT64_MAX};
@@ -167,8 +176,9 @@ class Replicas {
         leaving;  // A partition being closed or removed. Older fibers may still write to its log.
     TopicPartition name;
     std::optional<Target> target;  // A partition without a target must be removed.
-    bool bad_log = false;  // True if the log could not be opened. Its files are kept.
-    std::optional<Damage> damage;  // This field is set if damaged content keeps the log from opening.
+    bool bad_log = false;          // True if the log could not be opened. Its files are kept.
+    // This field is set if damaged content keeps the log from opening.
+    std::optional<Damage> damage;
     /// The old end of a truncated or dropped log. Kept until the replica is in sync again.
     std::optional<controller::LogEnd> former_end;
     Report report = Report::done;
@@ -188,7 +198,8 @@ class Replicas {
   Result<> open_logs();
   Result<> open_one(const TopicIdPartition& id, Slot& slot);
   void add_missing_logs();
-  Outcome<std::shared_ptr<Partition>> in_slot(const metadata::TopicImage& topic, std::int32_t index) const;
+  Outcome<std::shared_ptr<Partition>> in_slot(const metadata::TopicImage& topic,
+                                              std::int32_t index) const;
   void note_failure(Partition& partition);
   void tick_leaders();
   void repair(Partition& partition);
@@ -200,11 +211,15 @@ class Replicas {
   void note_reports_done();
   Result<> restore(const TopicIdPartition& id, Slot& slot, const Target& target);
   DamagedLog::Source batches_of_others(const TopicIdPartition& id, const DamagedLog& log);
-  Result<> rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log, const SegmentInspection& inspection, bool compacted);
-  Result<PeerResponse> first_batch_of(replication::BrokerId other, const TopicIdPartition& id, std::int64_t offset);
-  std::optional<std::int64_t> deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+  Result<> rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log,
+                        const SegmentInspection& inspection, bool compacted);
+  Result<PeerResponse> first_batch_of(replication::BrokerId other, const TopicIdPartition& id,
+                                      std::int64_t offset);
+  std::optional<std::int64_t> deleted_elsewhere(const TopicIdPartition& id, const Target& target,
+                                                const DamagedLog& log,
                                                 const SegmentInspection& inspection);
-  bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset);
+  bool all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+                       std::int64_t offset);
   bool other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target);
   Result<> drop_damaged(const TopicIdPartition& id, Slot& slot);
   void forget_notes(Slot& slot);
@@ -241,7 +256,8 @@ class Replicas {
   const Peers peers_;
   // Volatile.
   PartitionHost host_;
-  std::int64_t brokers_as_of_ = 0;  // The position of the metadata image from which host_ was last updated.
+  /// The position of the metadata image from which host_ was last updated.
+  std::int64_t brokers_as_of_ = 0;
   std::map<TopicIdPartition, Slot> slots_;
   Losses reported_;
   /// The names of the slots that have a name. Two data directories may hold the same name.
@@ -255,9 +271,10 @@ class Replicas {
   metadata::BrokerEpoch self_epoch_ = metadata::no_broker_epoch;
   metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
   bool must_register_ = false;
-  std::int64_t compared_ = 0;  // The number of metadata records at the last comparison.
+  std::int64_t compared_ = 0;         // The number of metadata records at the last comparison.
   std::int64_t compared_before_ = 0;  // The previous value of compared_.
-  std::multiset<std::int64_t> under_way_;  // The value of compared_before_ at the start of each running job.
+  /// The value of compared_before_ at the start of each running job.
+  std::multiset<std::int64_t> under_way_;
   std::int64_t applied_ = 0;
   std::optional<Error> disk_failure_;
   std::function<void(std::int64_t applied)> applied_listener_;

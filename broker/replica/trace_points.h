@@ -18,10 +18,11 @@ struct BatchOutOfOrder {
   std::int32_t last_sequence = 0;
 
   static constexpr TracePoint point{"partition.out_of_order", TraceLevel::info};
-  static constexpr std::tuple fields{
-      EventField("partition", &BatchOutOfOrder::partition), EventField("producer", &BatchOutOfOrder::producer_id),
-      EventField("epoch", &BatchOutOfOrder::producer_epoch), EventField("first", &BatchOutOfOrder::first_sequence),
-      EventField("last", &BatchOutOfOrder::last_sequence)};
+  static constexpr std::tuple fields{EventField("partition", &BatchOutOfOrder::partition),
+                                     EventField("producer", &BatchOutOfOrder::producer_id),
+                                     EventField("epoch", &BatchOutOfOrder::producer_epoch),
+                                     EventField("first", &BatchOutOfOrder::first_sequence),
+                                     EventField("last", &BatchOutOfOrder::last_sequence)};
 };
 
 /// A batch of an idempotent producer got an error that clients retry.
@@ -32,9 +33,10 @@ struct BatchRefused {
   std::int32_t last_sequence = 0;
 
   static constexpr TracePoint point{"partition.batch_refused", TraceLevel::debug};
-  static constexpr std::tuple fields{
-      EventField("partition", &BatchRefused::partition), EventField("producer", &BatchRefused::producer_id),
-      EventField("epoch", &BatchRefused::producer_epoch), EventField("last", &BatchRefused::last_sequence)};
+  static constexpr std::tuple fields{EventField("partition", &BatchRefused::partition),
+                                     EventField("producer", &BatchRefused::producer_id),
+                                     EventField("epoch", &BatchRefused::producer_epoch),
+                                     EventField("last", &BatchRefused::last_sequence)};
 };
 
 /// A batch that the log already has was received again.
@@ -52,13 +54,14 @@ struct BatchRepeated {
 /// A leader has received the response to its ISR proposal.
 struct IsrResponded {
   std::string_view partition;
-  std::uint64_t number = 0;  // The number of the proposal.
+  std::uint64_t number = 0;   // The number of the proposal.
   std::string_view response;  // Kafka's name for the error code.
-  bool repeated = false;  // Whether the request was sent more than once.
+  bool repeated = false;      // Whether the request was sent more than once.
 
   static constexpr TracePoint point{"isr.answered", TraceLevel::debug};
   static constexpr std::tuple fields{EventField("partition", &IsrResponded::partition),
-                                     EventField("number", &IsrResponded::number), EventField("answer", &IsrResponded::response),
+                                     EventField("number", &IsrResponded::number),
+                                     EventField("answer", &IsrResponded::response),
                                      EventField("repeated", &IsrResponded::repeated)};
 };
 
@@ -67,10 +70,11 @@ struct FetchRefused {
   std::string_view partition;
   std::string_view error;
   std::int32_t asked_epoch = 0;  // The leader epoch in the request.
-  std::int32_t epoch = 0;  // The follower's current leader epoch.
+  std::int32_t epoch = 0;        // The follower's current leader epoch.
 
   static constexpr TracePoint point{"fetcher.refused", TraceLevel::debug};
-  static constexpr std::tuple fields{EventField("partition", &FetchRefused::partition), EventField("error", &FetchRefused::error),
+  static constexpr std::tuple fields{EventField("partition", &FetchRefused::partition),
+                                     EventField("error", &FetchRefused::error),
                                      EventField("asked_epoch", &FetchRefused::asked_epoch),
                                      EventField("epoch", &FetchRefused::epoch)};
 };
@@ -92,9 +96,10 @@ struct MemberProposed {
   std::int64_t broker_epoch = 0;
 
   static constexpr TracePoint point{"isr.member_proposed", TraceLevel::debug};
-  static constexpr std::tuple fields{EventField("log", &MemberProposed::directory),
-                                     EventField("partition_epoch", &MemberProposed::partition_epoch),
-                                     EventField("broker_epoch", &MemberProposed::broker_epoch)};
+  static constexpr std::tuple fields{
+      EventField("log", &MemberProposed::directory),
+      EventField("partition_epoch", &MemberProposed::partition_epoch),
+      EventField("broker_epoch", &MemberProposed::broker_epoch)};
 };
 
 }  // namespace faultline

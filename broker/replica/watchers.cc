@@ -5,7 +5,8 @@ namespace faultline {
 void Watchers::Alarm::set(Watchers& watchers, replication::BrokerId follower) {
   ENSURE(!is_set());
   follower_ = follower;
-  list_ = follower == replication::no_broker ? &watchers.consumer_alarms_ : &watchers.follower_alarms_;
+  list_ =
+      follower == replication::no_broker ? &watchers.consumer_alarms_ : &watchers.follower_alarms_;
   index_ = list_->size();
   list_->push_back(this);
 }
@@ -32,7 +33,8 @@ void Watchers::ring(Alarm& alarm) {
 
 void Watchers::wake(Reader reader) {
   for (Event* event : events_of(reader)) event->set();
-  const std::vector<Alarm*>& alarms = reader == Reader::follower ? follower_alarms_ : consumer_alarms_;
+  const std::vector<Alarm*>& alarms =
+      reader == Reader::follower ? follower_alarms_ : consumer_alarms_;
   while (!alarms.empty()) ring(*alarms.back());
 }
 

@@ -12,9 +12,9 @@
 namespace faultline {
 
 enum class Reader : std::uint8_t {
-  consumer,  // Reads up to the high watermark.
+  consumer,            // Reads up to the high watermark.
   committed_consumer,  // Reads up to the last stable offset.
-  follower,  // Reads everything that the leader has written.
+  follower,            // Reads everything that the leader has written.
 };
 
 class Watchers {
@@ -69,7 +69,9 @@ class Watchers {
   void ring_for(replication::BrokerId follower);
 
  private:
-  std::vector<Event*>& events_of(Reader reader) { return reader == Reader::follower ? followers_ : consumers_; }
+  std::vector<Event*>& events_of(Reader reader) {
+    return reader == Reader::follower ? followers_ : consumers_;
+  }
   static void ring(Alarm& alarm);
 
   std::vector<Event*> consumers_;

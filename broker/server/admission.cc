@@ -42,22 +42,28 @@ std::string_view Admission::limit_for(const std::string& host) const {
   if (clients_ >= config_.max_connections) return "max.connections";
   if (clients_ >= config_.connection_descriptors) return "ulimit -Hn";
   const auto of_host = clients_by_host_.find(host);
-  return of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip ? "max.connections.per.ip" : "";
+  return of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip
+             ? "max.connections.per.ip"
+             : "";
 }
 
 /// Closes one unauthenticated connection if that frees a connection slot for a client from `host`.
 void Admission::evict_for(const std::string& host) {
   const auto of_host = clients_by_host_.find(host);
-  const bool host_is_full = of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip;
-  const auto frees_seat = [&](const Seat* seat) { return !host_is_full || seat->stream_.peer().host == host; };
+  const bool host_is_full =
+      of_host != clients_by_host_.end() && of_host->second >= config_.max_connections_per_ip;
+  const auto frees_seat = [&](const Seat* seat) {
+    return !host_is_full || seat->stream_.peer().host == host;
+  };
   for (const Proof proof : {Proof::cluster_key, Proof::login}) {
     const auto oldest = std::ranges::find_if(unproved(proof), frees_seat);
     if (oldest == unproved(proof).end()) continue;
     Seat& seat = **oldest;
     if (proof == Proof::login && env_.clock.now() < after(seat.since_, login_time_min)) continue;
 
-    env_.trace.emit(connection_evicted, {{"peer", seat.stream_.peer().host},
-                                         {"why", "it has shown no credentials, and a new client needs its seat"}});
+    env_.trace.emit(connection_evicted,
+                    {{"peer", seat.stream_.peer().host},
+                     {"why", "it has shown no credentials, and a new client needs its seat"}});
     seat.vacate();
     seat.stream_.reset();
     return;
@@ -78,12 +84,14 @@ Admission::Seat::Seat(Admission& admission, Stream& stream, Proof proof)
   counted_ = true;
   ++admission.clients_;
   ++admission.clients_by_host_[stream.peer().host];
-  if (proof != Proof::none) unproved_ = admission.unproved(proof).insert(admission.unproved(proof).end(), this);
+  if (proof != Proof::none)
+    unproved_ = admission.unproved(proof).insert(admission.unproved(proof).end(), this);
 }
 
 Admission::Seat::~Seat() {
   if (on_probation())
-    admission_.env_.trace.emit(connection_refused, {{"peer", stream_.peer().host}, {"reached", limit_reached_}});
+    admission_.env_.trace.emit(connection_refused,
+                               {{"peer", stream_.peer().host}, {"reached", limit_reached_}});
   vacate();
 }
 

@@ -6,8 +6,9 @@
 // kept for a moment, *on probation*: it may only do the handshake. When too many connections are on
 // probation, the oldest is closed, once it has had time for a handshake.
 //
-// Peers without credentials must not keep clients out. So at the limit, a new client replaces a connection to the quorum's port
-// whose peer is not a node. If there is none, it replaces a connection that has not finished its login within a second.
+// Peers without credentials must not keep clients out. So at the limit, a new client replaces a
+// connection to the quorum's port whose peer is not a node. If there is none, it replaces a
+// connection that has not finished its login within a second.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,7 @@ class Admission {
   /// What a new connection must prove so that other connections cannot evict it.
   enum class Proof : std::uint8_t {
     none,
-    login,  // The peer must finish a TLS handshake or a SASL login, whichever ends later.
+    login,        // The peer must finish a TLS handshake or a SASL login, whichever ends later.
     cluster_key,  // A peer on the quorum's port must prove that it has the cluster key.
   };
 
@@ -59,7 +60,8 @@ class Admission {
     Stream& stream_;
     const Time since_;
     const Proof proof_;
-    std::optional<std::list<Seat*>::iterator> unproved_;  // The position of this seat in Admission::unproved().
+    // The position of this seat in Admission::unproved().
+    std::optional<std::list<Seat*>::iterator> unproved_;
     std::string_view limit_reached_;  // The name of the limit that was reached.
     bool counted_ = false;
   };
@@ -76,10 +78,13 @@ class Admission {
   LoginBudget& login_budget() { return login_budget_; }
 
  private:
-  /// Returns: the name of the limit that one more client from `host` would exceed; empty if there is none.
+  /// Returns: the name of the limit that one more client from `host` would exceed; empty if there
+  /// is none.
   std::string_view limit_for(const std::string& host) const;
   void evict_for(const std::string& host);
-  std::list<Seat*>& unproved(Proof proof) { return proof == Proof::login ? without_login_ : without_key_; }
+  std::list<Seat*>& unproved(Proof proof) {
+    return proof == Proof::login ? without_login_ : without_key_;
+  }
 
   // Constant after construction.
   Env& env_;
@@ -93,7 +98,7 @@ class Admission {
   std::map<std::string, std::int32_t> clients_by_host_;
   std::deque<Seat*> on_probation_;  // The oldest connection comes first.
   std::list<Seat*> without_login_;  // The oldest connection comes first.
-  std::list<Seat*> without_key_;  // The oldest connection comes first.
+  std::list<Seat*> without_key_;    // The oldest connection comes first.
 };
 
 }  // namespace faultline

@@ -6,8 +6,9 @@
 namespace faultline {
 namespace {
 
-Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                       const metadata::ClusterImage& image, const RequestSlot& slot) {
+Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, const Slice& body,
+                                       Caller& caller, const metadata::ClusterImage& image,
+                                       const RequestSlot& slot) {
   // An element takes memory in the request, the handler's tables, the response (with an error
   // message) and the frame. So does a string.
   constexpr std::size_t bytes_per_element = 512;
@@ -26,31 +27,36 @@ Result<MemoryCharge> decode_and_charge(const protocol::RequestHeader& header, co
     if (!appends) yield_to_clients(std::min(body.size(), caller.elements_max));
     codec::Reader reader(body, caller.elements_max, text_bytes_max);
     reader.be_lenient();
-    TRY(protocol::read_message(reader, slot.type, slot.object, protocol::api_info(header.api_key).format(header.api_version)));
+    TRY(protocol::read_message(reader, slot.type, slot.object,
+                               protocol::api_info(header.api_key).format(header.api_version)));
 
     const std::size_t elements = caller.elements_max - reader.elements_left();
-    const std::size_t bytes = elements * bytes_per_element + (text_bytes_max - reader.text_bytes_left()) * copies_of_text +
+    const std::size_t bytes = elements * bytes_per_element +
+                              (text_bytes_max - reader.text_bytes_left()) * copies_of_text +
                               slot.described_bytes(slot.object, image);
     if (charged || memory.try_grow(bytes)) {
       yield_to_clients(bytes / bytes_per_element);
       return memory;
     }
 
-    slot.clear(slot.object);  // While waiting, keep only the encoded request, whose memory is already charged.
+    // While waiting, keep only the encoded request, whose memory is already charged.
+    slot.clear(slot.object);
     TRY(memory.grow(bytes));
   }
 }
 
 }  // namespace
 
-Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                    const metadata::ClusterImage& image, const RequestSlot& slot) {
+Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body,
+                                    Caller& caller, const metadata::ClusterImage& image,
+                                    const RequestSlot& slot) {
   Result<MemoryCharge> memory = decode_and_charge(header, body, caller, image, slot);
   if (memory) return memory;
   constexpr std::size_t client_id_bytes_max = 100;
   const Error error = memory.error();
-  return Error(error.code, std::string(to_string(header.api_key)) + " version " + std::to_string(header.api_version) +
-                               " of client '" + header.client_id.value_or("").substr(0, client_id_bytes_max) +
+  return Error(error.code, std::string(to_string(header.api_key)) + " version " +
+                               std::to_string(header.api_version) + " of client '" +
+                               header.client_id.value_or("").substr(0, client_id_bytes_max) +
                                "': " + error.detail);
 }
 

@@ -30,9 +30,12 @@ struct RequestSlot {
   void (*clear)(void* object);
 };
 
-/// Decodes `body` into `slot`. Suspends until there is memory. Returns: the memory that was charged.
-/// Errors: as decode; cancelled. The detail names the request and its client, because only the broker's log tells of the error.
-Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                    const metadata::ClusterImage& image, const RequestSlot& slot);
+/// Decodes `body` into `slot`. Suspends until there is memory. Returns: the memory that was
+/// charged.
+/// Errors: as decode; cancelled. The detail names the request and its client, because only the
+/// broker's log tells of the error.
+Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const Slice& body,
+                                    Caller& caller, const metadata::ClusterImage& image,
+                                    const RequestSlot& slot);
 
 }  // namespace faultline

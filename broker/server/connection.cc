@@ -15,7 +15,8 @@ constexpr TracePoint request_refused{"server.request_refused", TraceLevel::warni
 constexpr TracePoint connection_dropped{"server.connection_dropped", TraceLevel::warning};
 
 // These limits are enough for a handshake.
-constexpr FrameLimits probation_limits{.frame_bytes_max = 1024, .idle_timeout = 1s, .receive_timeout = 1s};
+constexpr FrameLimits probation_limits{
+    .frame_bytes_max = 1024, .idle_timeout = 1s, .receive_timeout = 1s};
 
 /// Returns the trace event for a connection that ends with this error, or nullptr if the peer
 /// closed the connection or the broker is stopping.
@@ -40,8 +41,9 @@ Admission::Proof proof_for(const RequestStarter& starter) {
 
 }  // namespace
 
-Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission,
-                       ConnectionLimits limits, std::string listener, SaslListener* sasl)
+Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter,
+                       Admission& admission, ConnectionLimits limits, std::string listener,
+                       SaslListener* sasl)
     : env_(env),
       stream_(std::move(stream)),
       starter_(starter),
@@ -49,7 +51,8 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       limits_(limits),
       seat_(admission, *stream_, proof_for(starter)),
       caller_(*stream_, admission.client_pools(), limits.request_elements_max),
-      frames_(*stream_, env.clock, caller_.memory.requests, seat_.on_probation() ? probation_limits : limits.frame),
+      frames_(*stream_, env.clock, caller_.memory.requests,
+              seat_.on_probation() ? probation_limits : limits.frame),
       in_flight_(limits.requests_in_flight_max),
       readers_(env.tasks) {
   caller_.listener = std::move(listener);
@@ -69,7 +72,8 @@ void Connection::run(tls::TlsStream* secure) {
 
   readers_.spawn("connection reader", [this, secure] {
     // The stream itself logs a handshake that fails.
-    const Result<> ended = secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
+    const Result<> ended =
+        secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
     trace_end("reader", ended);
     caller_.polls.end();
     in_flight_.close();
@@ -78,7 +82,8 @@ void Connection::run(tls::TlsStream* secure) {
   const Result<> ended = send_responses();
   trace_end("writer", ended);
   if (ended) {
-    static_cast<void>(stream_->shutdown_write());  // An error only means that the peer has disconnected.
+    // An error only means that the peer has disconnected.
+    static_cast<void>(stream_->shutdown_write());
   } else {
     stream_->reset();
   }
@@ -92,8 +97,8 @@ void Connection::run(tls::TlsStream* secure) {
 }
 
 void Connection::stop_reading() {
-  // The reading fiber is cancelled only while it waits for a frame: a log append that is cancelled half-way would leave the log
-  // with an unknown tail.
+  // The reading fiber is cancelled only while it waits for a frame: a log append that is cancelled
+  // half-way would leave the log with an unknown tail.
   stopping_ = true;
   caller_.polls.end();
   if (may_be_cancelled_) readers_.cancel();
@@ -101,13 +106,17 @@ void Connection::stop_reading() {
 
 Result<> Connection::begin_tls(tls::TlsStream& secure) {
   if (stopping_) return Error(Errc::cancelled);
-  const Time deadline = after(env_.clock.now(), seat_.on_probation() ? probation_limits.receive_timeout : login_step_timeout);
+  const Time deadline =
+      after(env_.clock.now(),
+            seat_.on_probation() ? probation_limits.receive_timeout : login_step_timeout);
   may_be_cancelled_ = true;
-  Result<> secured =
-      secure.handshake(deadline, [&](Duration cost) { return admission_.login_budget().spend(caller_.host, cost, deadline); });
+  Result<> secured = secure.handshake(deadline, [&](Duration cost) {
+    return admission_.login_budget().spend(caller_.host, cost, deadline);
+  });
   may_be_cancelled_ = false;
   if (secured && !login_) seat_.log_in();
-  if (secured && secure.client_name() && !login_) caller_.principal = "User:" + *secure.client_name();
+  if (secured && secure.client_name() && !login_)
+    caller_.principal = "User:" + *secure.client_name();
   return secured;
 }
 
@@ -132,15 +141,16 @@ Result<std::optional<Frame>> Connection::next_frame_unmuted() {
 Result<std::optional<Frame>> Connection::first_frame() {
   caller_.is_node = starter_.trusts_all_peers();
   std::optional<Frame> first = TRY(next_frame());
-  if (!first || !quorum::is_hello(first->bytes)) return seat_.on_probation() ? std::nullopt : std::move(first);
+  if (!first || !quorum::is_hello(first->bytes))
+    return seat_.on_probation() ? std::nullopt : std::move(first);
   first->memory = {};
   const NextFrame next = [this]() -> Result<Slice> {
     const std::optional<Frame> frame = TRY(next_frame());
     if (!frame) return Error(Errc::closed, "end of stream");
     return frame->bytes;
   };
-  admitted_ =
-      TRY(starter_.authenticator().accept(*stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
+  admitted_ = TRY(starter_.authenticator().accept(
+      *stream_, first->bytes, next, after(env_.clock.now(), limits_.contended_timeout)));
   caller_.is_node = true;
   login_.reset();
   caller_.elements_max = codec::max_array_elements;
@@ -170,7 +180,8 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
   // Admission is checked here too, because a peer that only guesses passwords never reaches the
   // dispatcher.
   const Result<> admitted = had_principal ? Result<>() : starter_.admit(caller_);
-  Result<std::optional<FinishRequest>> of_login = admitted ? login_->screen(frame) : admitted.error();
+  Result<std::optional<FinishRequest>> of_login =
+      admitted ? login_->screen(frame) : admitted.error();
   may_be_cancelled_ = false;
   if (!of_login) return of_login.error();
   if (!had_principal && login_->has_principal()) {
@@ -192,7 +203,8 @@ Result<> Connection::read_requests() {
     }
     if (!caller_.is_node) maybe_yield();
     const bool is_metered = meters_ != nullptr && frame->bytes.size() >= sizeof(protocol::ApiKey);
-    const auto api = static_cast<protocol::ApiKey>(is_metered ? load_be<std::int16_t>(frame->bytes.data()) : -1);
+    const auto api =
+        static_cast<protocol::ApiKey>(is_metered ? load_be<std::int16_t>(frame->bytes.data()) : -1);
     const Time received = is_metered ? env_.clock.now() : Time();
     FinishRequest finish = TRY(start(frame->bytes));
     TRY(in_flight_.send(InFlight{std::move(finish), std::move(frame->memory), api, received}));
@@ -212,7 +224,8 @@ Result<> Connection::send_responses() {
     TRY(send(reply));
     if (!caller_.dismissed) continue;
     env_.trace.emit(request_refused,
-                    {{"peer", to_string(stream_->peer())}, {"why", "only members of the cluster may send this request"}});
+                    {{"peer", to_string(stream_->peer())},
+                     {"why", "only members of the cluster may send this request"}});
     return {};
   }
 }
@@ -223,20 +236,27 @@ Result<> Connection::send(const Reply& reply) {
   PendingWrite rest(reply.frame);
   // Check the peer's progress after each timeout, so that a stalled peer cannot further delay a
   // shutdown or the requests that need this memory.
-  for (Time look = after(begin, limits_.contended_timeout);; look = after(look, limits_.contended_timeout)) {
+  for (Time look = after(begin, limits_.contended_timeout);;
+       look = after(look, limits_.contended_timeout)) {
     const std::uint64_t before = rest.written();
     Result<> sent = rest.write_all(*stream_, std::min(look, end));
     if (sent || !(sent.error() == Errc::timed_out)) return sent;
-    if (look >= end) return Error(Errc::timed_out, "the peer has not read its response within connections.max.idle.ms");
-    const bool takes_too_long = rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
-    if (stopping_) return Error(Errc::timed_out, "the peer does not read its response, and the broker stops");
+    if (look >= end)
+      return Error(Errc::timed_out,
+                   "the peer has not read its response within connections.max.idle.ms");
+    const bool takes_too_long =
+        rest.written() == before || look >= after(begin, limits_.contended_send_timeout);
+    if (stopping_)
+      return Error(Errc::timed_out, "the peer does not read its response, and the broker stops");
     if (takes_too_long && caller_.memory.contended())
-      return Error(Errc::timed_out, "the peer reads its response too slowly, and other requests need the memory");
+      return Error(Errc::timed_out,
+                   "the peer reads its response too slowly, and other requests need the memory");
   }
 }
 
 void Connection::count(const InFlight& request, const Reply& reply) {
-  meters_->count_request({request.api, reply.is_to_follower}, reply.first_error, request.received, env_.clock.now());
+  meters_->count_request({request.api, reply.is_to_follower}, reply.first_error, request.received,
+                         env_.clock.now());
 }
 
 void Connection::linger() {
@@ -253,12 +273,16 @@ void Connection::linger() {
 
 void Connection::trace_end(std::string_view side, const Result<>& ended) {
   // The Seat reports a connection that ends while on probation.
-  if (const TracePoint* event = ended || seat_.on_probation() ? nullptr : event_of_end(ended.error().code))
-    env_.trace.emit(*event, {{"peer", to_string(stream_->peer())}, {"why", to_string(ended.error())}});
+  if (const TracePoint* event =
+          ended || seat_.on_probation() ? nullptr : event_of_end(ended.error().code))
+    env_.trace.emit(*event,
+                    {{"peer", to_string(stream_->peer())}, {"why", to_string(ended.error())}});
   if (!env_.trace.enabled(connection_closed.level)) return;
   const std::string peer = to_string(stream_->peer());
   env_.trace.emit(connection_closed,
-                  {{"peer", peer}, {"side", side}, {"why", ended ? std::string_view("end") : to_string(ended.error().code)}});
+                  {{"peer", peer},
+                   {"side", side},
+                   {"why", ended ? std::string_view("end") : to_string(ended.error().code)}});
 }
 
 }  // namespace faultline

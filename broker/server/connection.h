@@ -37,7 +37,8 @@ struct ConnectionLimits {
   FrameLimits frame;
   std::size_t requests_in_flight_max = 0;
   std::size_t request_elements_max = 0;  // The maximum number of elements in a client's request.
-  Duration send_timeout{};  // The connection is closed if the peer has not received a response within this time.
+  /// The connection is closed if the peer has not received a response within this time.
+  Duration send_timeout{};
   /// The send timeout for a peer that receives nothing while others wait for the memory or the
   /// broker is stopping.
   Duration contended_timeout{};
@@ -49,8 +50,9 @@ struct ConnectionLimits {
 class Connection {
  public:
   /// `sasl` is nullptr if the listener has no login.
-  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, Admission& admission, ConnectionLimits limits,
-             std::string listener, SaslListener* sasl);
+  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter,
+             Admission& admission, ConnectionLimits limits, std::string listener,
+             SaslListener* sasl);
 
   /// Serves until the peer disconnects, an error occurs or stop_reading() is called. Suspends.
   /// `secure` is the stream if the listener has TLS.

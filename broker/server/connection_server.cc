@@ -26,12 +26,15 @@ constexpr Duration linger_time = 1s;
 
 }  // namespace
 
-ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission)
+ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter,
+                                   Admission& admission)
     : env_(env), config_(config), starter_(starter), admission_(admission), serving_(env.tasks) {}
 
-Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls) {
+Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoint& endpoint,
+                                          const ListenerTls& tls) {
   std::unique_ptr<SaslListener> sasl;
-  if (uses_sasl(TRY(security_protocol_of(config_, name)))) sasl = TRY(SaslListener::open(env_, config_, name));
+  if (uses_sasl(TRY(security_protocol_of(config_, name))))
+    sasl = TRY(SaslListener::open(env_, config_, name));
   std::unique_ptr<Listener> socket = TRY(env_.network.listen(endpoint));
   const std::string address = to_string(socket->local());
   env_.trace.emit(listening, {{"listener", name}, {"address", address}});
@@ -75,30 +78,36 @@ void ConnectionServer::stop() {
 
 void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener& listener) {
   if (!admission_.wait_for_capacity()) return;
-  serving_.spawn("connection", [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
-    if (stopping_) return;  // A connection that was accepted during shutdown would miss the call to stop.
-    tls::TlsStream* const secure = listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
-    Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name, listener.sasl.get());
-    const std::uint64_t number = next_connection_++;
-    connections_.emplace(number, &connection);
-    Meters* const meters = starter_.meters();
-    if (meters != nullptr) ++meters->connections[listener.name];
-    connection.run(secure);
-    if (meters != nullptr) --meters->connections[listener.name];
-    connections_.erase(number);
-  });
+  serving_.spawn(
+      "connection",
+      [this, &listener, held = std::make_shared<std::unique_ptr<Stream>>(std::move(stream))] {
+        // A connection that was accepted during shutdown would miss the call to stop.
+        if (stopping_) return;
+        tls::TlsStream* const secure =
+            listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
+        Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name,
+                              listener.sasl.get());
+        const std::uint64_t number = next_connection_++;
+        connections_.emplace(number, &connection);
+        Meters* const meters = starter_.meters();
+        if (meters != nullptr) ++meters->connections[listener.name];
+        connection.run(secure);
+        if (meters != nullptr) --meters->connections[listener.name];
+        connections_.erase(number);
+      });
 }
 
 ConnectionLimits ConnectionServer::limits() const {
-  return {.frame = {.frame_bytes_max = config_.socket_request_max_bytes,
-                    .idle_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
-                    .receive_timeout = std::chrono::milliseconds(config_.request_receive_timeout_ms)},
-          .requests_in_flight_max = requests_in_flight_max,
-          .request_elements_max = static_cast<std::size_t>(config_.max_request_elements),
-          .send_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
-          .contended_timeout = stalled_peer_timeout,
-          .contended_send_timeout = slow_peer_timeout,
-          .linger = linger_time};
+  return {
+      .frame = {.frame_bytes_max = config_.socket_request_max_bytes,
+                .idle_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
+                .receive_timeout = std::chrono::milliseconds(config_.request_receive_timeout_ms)},
+      .requests_in_flight_max = requests_in_flight_max,
+      .request_elements_max = static_cast<std::size_t>(config_.max_request_elements),
+      .send_timeout = std::chrono::milliseconds(config_.connections_max_idle_ms),
+      .contended_timeout = stalled_peer_timeout,
+      .contended_send_timeout = slow_peer_timeout,
+      .linger = linger_time};
 }
 
 }  // namespace faultline

@@ -19,12 +19,14 @@ namespace faultline {
 class ConnectionServer {
  public:
   /// All arguments must outlive this object.
-  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, Admission& admission);
+  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter,
+                   Admission& admission);
 
   /// Binds one more listener. Call it before run(). Returns: the listener's address, with the
   /// chosen port if port 0 was given.
   /// Errors: as Network::listen; invalid_argument (the listener's settings).
-  Result<Endpoint> listen(const std::string& name, const Endpoint& endpoint, const ListenerTls& tls);
+  Result<Endpoint> listen(const std::string& name, const Endpoint& endpoint,
+                          const ListenerTls& tls);
   /// Returns the address of the first listener. Requires: listen() succeeded.
   const Endpoint& local() const { return listeners_.front().socket->local(); }
   /// Serves until stop() is called or the task is cancelled. On return, every request that was read
@@ -40,7 +42,7 @@ class ConnectionServer {
     std::string name;
     std::unique_ptr<Listener> socket;
     std::unique_ptr<SaslListener> sasl;  // This is null if the listener needs no login.
-    const tls::Context* tls;  // This is null for a plaintext listener.
+    const tls::Context* tls;             // This is null for a plaintext listener.
   };
 
   Result<> accept_from(const NamedListener& listener);

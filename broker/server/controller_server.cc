@@ -32,7 +32,8 @@ Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
       return reply_to(header, response);
     });
   } else {
-    return Error(Errc::unsupported, "only members of the cluster may send this request to a controller");
+    return Error(Errc::unsupported,
+                 "only members of the cluster may send this request to a controller");
   }
 }
 
@@ -41,24 +42,28 @@ Result<FinishRequest> reject_unauthenticated(const ControllerCall& call) {
 /// must not delay later heartbeats. The responses are sent in order.
 template <class Request>
 Result<FinishRequest> start_decision(ControllerCall call) {
-  if (!call.context.caller.is_node) return reject_unauthenticated<client::ResponseTo<Request>>(call);
+  if (!call.context.caller.is_node)
+    return reject_unauthenticated<client::ResponseTo<Request>>(call);
 
   struct Decision {
     Request request;
     client::ResponseTo<Request> response;
     Event made;
   };
-  const auto decision = std::make_shared<Decision>();  // The state is shared with the connection, which may close before the decision is made.
+  // The state is shared with the connection, which may close before the decision is made.
+  const auto decision = std::make_shared<Decision>();
   protocol::Reader reader(call.body);
   reader.be_lenient();  // In a cluster without a key, clients count as nodes.
   decision->request = TRY(protocol::decode<Request>(reader, call.header.api_version));
 
-  call.context.decisions.spawn("decision", [decision, &service = *call.context.broker.controller_service()] {
-    // a forwarded client request
-    if (!control::may_be_repeated<Request>) maybe_yield_before(control::usual_decision_time);
-    decision->response = service.handle(decision->request);
-    decision->made.set();
-  });
+  call.context.decisions.spawn("decision",
+                               [decision, &service = *call.context.broker.controller_service()] {
+                                 // a forwarded client request
+                                 if (!control::may_be_repeated<Request>)
+                                   maybe_yield_before(control::usual_decision_time);
+                                 decision->response = service.handle(decision->request);
+                                 decision->made.set();
+                               });
 
   return FinishRequest([header = std::move(call.header), decision]() -> Result<Reply> {
     TRY(decision->made.wait());
@@ -73,24 +78,33 @@ Result<FinishRequest> start_description(ControllerCall call) {
   if (call.context.caller.is_node) return start_decision<Request>(std::move(call));
   return defer_call<Request>(std::move(call), [](const ControllerCall& taken, Request& request) {
     control::ControllerService& service = *taken.context.broker.controller_service();
-    const access::Access access = service.access_of({taken.context.caller.principal, taken.context.caller.host});
-    if (!access.is_unrestricted() && !service.active() && rule != &faultline::rule::nothing<Request>)
-      return refused(request, ApiError(ErrorCode::not_controller, "this node is not the active controller"));
-    return access::screen(rule, access, request, taken.header.api_version, [&] { return service.handle(request); });
+    const access::Access access =
+        service.access_of({taken.context.caller.principal, taken.context.caller.host});
+    if (!access.is_unrestricted() && !service.active() &&
+        rule != &faultline::rule::nothing<Request>)
+      return refused(request,
+                     ApiError(ErrorCode::not_controller, "this node is not the active controller"));
+    return access::screen(rule, access, request, taken.header.api_version,
+                          [&] { return service.handle(request); });
   });
 }
 
 Result<FinishRequest> start_versions(ControllerCall call);
 
 template <class Request>
-constexpr ServedApi<ControllerContext> for_nodes{Request::api_key, start_decision<Request>, Guard::nodes_only};
+constexpr ServedApi<ControllerContext> for_nodes{Request::api_key, start_decision<Request>,
+                                                 Guard::nodes_only};
 template <class Request, access::Rule<Request> rule>
-constexpr ServedApi<ControllerContext> for_clients{Request::api_key, start_description<Request, rule>, Guard::rule};
+constexpr ServedApi<ControllerContext> for_clients{Request::api_key,
+                                                   start_description<Request, rule>, Guard::rule};
 
 constexpr std::array controller_rows{
     ServedApi<ControllerContext>{ApiKey::api_versions, start_versions, Guard::none},
-    ServedApi<ControllerContext>{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>, Guard::none},
-    ServedApi<ControllerContext>{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>, Guard::none},
+    ServedApi<ControllerContext>{ApiKey::sasl_handshake,
+                                 start_outside_login<protocol::SaslHandshakeResponse>, Guard::none},
+    ServedApi<ControllerContext>{ApiKey::sasl_authenticate,
+                                 start_outside_login<protocol::SaslAuthenticateResponse>,
+                                 Guard::none},
     for_nodes<protocol::CreateTopicsRequest>,
     for_nodes<protocol::DeleteTopicsRequest>,
     for_nodes<protocol::CreateAclsRequest>,
@@ -118,7 +132,8 @@ constexpr std::array controller_rows{
 constexpr std::span<const ServedApi<ControllerContext>> controller_apis{controller_rows};
 
 Result<FinishRequest> start_versions(ControllerCall call) {
-  return start_api_versions(call.header, call.body, call.context.caller, keys_of(controller_apis), call.context.broker);
+  return start_api_versions(call.header, call.body, call.context.caller, keys_of(controller_apis),
+                            call.context.broker);
 }
 
 }  // namespace
@@ -127,13 +142,16 @@ Result<FinishRequest> start_versions(ControllerCall call) {
 // applied an entry of the current leader and all entries that it knows to be committed.
 Result<const metadata::ClusterImage*> ControllerDispatcher::current_metadata() {
   if (caught_up_) return &broker_.image();
-  const auto follows_leader = [&core = broker_.quorum().core(), &applied = broker_.metadata().position()] {
+  const auto follows_leader = [&core = broker_.quorum().core(),
+                               &applied = broker_.metadata().position()] {
     return core.leader() && applied.term == core.term() && applied.index >= core.commit_index();
   };
   const Time deadline = after(clock_.now(), 1s);
-  const Result<> waited = broker_.config().has_broker_role() ? broker_.wait_caught_up(deadline)
-                                                             : broker_.metadata().wait_until(follows_leader, deadline);
-  if (!waited) return Error(waited.error().code, "the controller has not caught up with the metadata yet");
+  const Result<> waited = broker_.config().has_broker_role()
+                              ? broker_.wait_caught_up(deadline)
+                              : broker_.metadata().wait_until(follows_leader, deadline);
+  if (!waited)
+    return Error(waited.error().code, "the controller has not caught up with the metadata yet");
   caught_up_ = true;
   return &broker_.image();
 }
@@ -142,7 +160,8 @@ Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller& ca
   return start_call(controller_apis, ControllerContext{broker_, decisions_, caller}, frame);
 }
 
-bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) {
+bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame,
+                                     const NextFrame& next) {
   if (!quorum::is_message_frame(first_frame)) return false;
   broker_.quorum().serve(stream, first_frame, next);
   return true;

@@ -22,7 +22,8 @@ class ControllerDispatcher final : public RequestStarter {
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   bool is_for_nodes() const override { return true; }
   Result<const metadata::ClusterImage*> current_metadata() override;
-  /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the connection is to be closed.
+  /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the
+  /// connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
   bool take_over(Stream& stream, const Slice& first_frame, const NextFrame& next) override;
 

@@ -22,10 +22,12 @@ using protocol::ApiKey;
 using BrokerCall = Call<HandlerContext>;
 using BrokerApi = ServedApi<HandlerContext>;
 
-constexpr Duration metadata_timeout = 1s;  // After this time, the client should ask another broker instead.
+// After this time, the client should ask another broker instead.
+constexpr Duration metadata_timeout = 1s;
 
 template <class Request, class Handler>
-client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request, const Handler& handler) {
+client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request,
+                                     const Handler& handler) {
   return access::screen(rule, access_of(call.context), request, call.header.api_version, handler);
 }
 
@@ -65,7 +67,8 @@ Result<FinishRequest> defer_view(BrokerCall deferred) {
       return seen ? *std::move(seen) : client::ResponseTo<Request>();
     });
     TRY(charged);
-    Reply reply = reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
+    Reply reply =
+        reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
     described.correct_to(reply.frame.front().held_bytes());
     reply.records = std::move(described);
     return reply;
@@ -77,9 +80,11 @@ Result<FinishRequest> defer_for_group(BrokerCall deferred) {
   return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
     Request request;
     MemoryCharge memory = TRY(decode_call(call, request));
-    GroupCall group_call{call.context, call.header, MemoryCharge(call.context.caller.memory.records)};
+    GroupCall group_call{call.context, call.header,
+                         MemoryCharge(call.context.caller.memory.records)};
     auto response = screened(rule, call, request, [&] { return handle(group_call, request); });
-    Reply reply = reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
+    Reply reply =
+        reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
     reply.records = std::move(group_call.memory);
     return reply;
   });
@@ -91,8 +96,10 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
     MemoryCharge memory = TRY(decode_call(call, request));
     FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
     const bool is_follower = !fetcher_of(request, call.header.api_version).is_consumer();
-    if (!is_follower && call.context.broker.meters() != nullptr) count_consumer_fetch(call.context.broker, response.response);
-    Reply reply = reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
+    if (!is_follower && call.context.broker.meters() != nullptr)
+      count_consumer_fetch(call.context.broker, response.response);
+    Reply reply =
+        reply_to(call.context.caller, call.header, std::move(response.response), std::move(memory));
     reply.records = std::move(response.memory);
     reply.is_to_follower = is_follower;
     return reply;
@@ -103,12 +110,15 @@ Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
   const bool responded = request.acks != 0;
-  FinishProduce finish = start_produce(call.context, request, call.header.api_version, std::move(memory));
+  FinishProduce finish =
+      start_produce(call.context, request, call.header.api_version, std::move(memory));
   Caller& caller = call.context.caller;
   charge_produced(caller, call.header, call.body.size());
-  return FinishRequest([&caller, header = std::move(call.header), responded, finish = std::move(finish)]() -> Result<Reply> {
+  return FinishRequest([&caller, header = std::move(call.header), responded,
+                        finish = std::move(finish)]() -> Result<Reply> {
     protocol::ProduceResponse response = TRY(finish());
-    response.throttle_time_ms = throttle_time_ms(caller, header);  // This call also charges the request's time, so it is needed even with acks=0.
+    // This call also charges the request's time, so it is needed even with acks=0.
+    response.throttle_time_ms = throttle_time_ms(caller, header);
     return responded ? reply_to(header, response) : Reply{};
   });
 }
@@ -139,8 +149,10 @@ constexpr BrokerApi for_group{Request::api_key, defer_for_group<Request, rule>, 
 /// this list. An API that is forwarded to the controller also has a row in
 /// broker/controller/service/envelope.cc.
 constexpr std::array broker_rows{
-    BrokerApi{ApiKey::produce, start_produce_request, Guard::handler},  // Produce needs Write permission on each topic and on the transactional id.
-    BrokerApi{ApiKey::fetch, defer_fetch, Guard::handler},  // Fetch needs Read permission on each topic. Only nodes may fetch as followers.
+    // Produce needs Write permission on each topic and on the transactional id.
+    BrokerApi{ApiKey::produce, start_produce_request, Guard::handler},
+    // Fetch needs Read permission on each topic. Only nodes may fetch as followers.
+    BrokerApi{ApiKey::fetch, defer_fetch, Guard::handler},
     handled<protocol::ListOffsetsRequest, rule::describe_topics>,
     handled<protocol::MetadataRequest, rule::describe_topics>,
     for_group<protocol::OffsetCommitRequest, rule::commit_offsets>,
@@ -152,7 +164,8 @@ constexpr std::array broker_rows{
     for_group<protocol::SyncGroupRequest, rule::read_group>,
     for_group<protocol::DescribeGroupsRequest, rule::describe_groups>,
     for_group<protocol::ListGroupsRequest, rule::list_groups>,
-    BrokerApi{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>, Guard::none},
+    BrokerApi{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>,
+              Guard::none},
     BrokerApi{ApiKey::api_versions, start_versions, Guard::none},
     handled<protocol::CreateTopicsRequest, rule::create_topics>,
     handled<protocol::DeleteTopicsRequest, rule::delete_topics>,
@@ -171,7 +184,8 @@ constexpr std::array broker_rows{
     handled<protocol::AlterConfigsRequest, rule::alter_configs>,
     handled<protocol::AlterReplicaLogDirsRequest, rule::cluster<Operation::alter>>,
     handled<protocol::DescribeLogDirsRequest, rule::cluster<Operation::describe>>,
-    BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>, Guard::none},
+    BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>,
+              Guard::none},
     handled<protocol::CreatePartitionsRequest, rule::alter_topics>,
     for_group<protocol::DeleteGroupsRequest, rule::delete_groups>,
     forwarded<protocol::ElectLeadersRequest, rule::cluster<Operation::alter>>,
@@ -202,8 +216,8 @@ constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 /// A follower that has been assigned a new partition sends ApiVersions after its fetch, to end the
 /// long poll.
 Result<FinishRequest> start_versions(BrokerCall call) {
-  FinishRequest finish =
-      TRY(start_api_versions(call.header, call.body, call.context.caller, keys_of(broker_apis), call.context.broker));
+  FinishRequest finish = TRY(start_api_versions(call.header, call.body, call.context.caller,
+                                                keys_of(broker_apis), call.context.broker));
   Caller& caller = call.context.caller;
   if (!caller.is_node) return finish;
   caller.polls.interrupt();
@@ -214,7 +228,8 @@ Result<FinishRequest> start_versions(BrokerCall call) {
 }
 
 Result<> with_reason(const Result<>& waited, std::string_view reason) {
-  if (!waited && waited.error() == Errc::timed_out) return Error(Errc::timed_out, std::string(reason));
+  if (!waited && waited.error() == Errc::timed_out)
+    return Error(Errc::timed_out, std::string(reason));
   return waited;
 }
 
@@ -247,7 +262,8 @@ Result<FinishRequest> Dispatcher::start(const Slice& frame, Caller& caller) {
       was_active_ = was_active_ || is_alive(broker_.image(), broker_.node_id(), caller.listener);
       return was_active_ && controller_for_clients(broker_, caller.listener) != metadata::no_broker;
     };
-    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), metadata_timeout)), "the broker is fenced"));
+    TRY(with_reason(wait_for_metadata(context, can_list, after(env_.clock.now(), metadata_timeout)),
+                    "the broker is fenced"));
   }
   return start_call(broker_apis, context, frame);
 }

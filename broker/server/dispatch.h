@@ -21,8 +21,9 @@ class Dispatcher : public RequestStarter {
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   Result<const metadata::ClusterImage*> current_metadata() override;
   Result<> admit(Caller& caller) override { return quotas_.admit(caller); }
-  /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out (the broker has not
-  /// caught up with the metadata since its start, or cannot name a broker): the connection is to be closed.
+  /// Errors: unsupported (an API or version that is not served), malformed, truncated, timed_out
+  /// (the broker has not caught up with the metadata since its start, or cannot name a broker): the
+  /// connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
 
  private:

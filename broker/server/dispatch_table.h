@@ -1,5 +1,5 @@
-// What the dispatchers of the two listeners have in common: a table of the APIs that are served, and functions that start a
-// request.
+// What the dispatchers of the two listeners have in common: a table of the APIs that are served,
+// and functions that start a request.
 #pragma once
 
 #include <functional>
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "broker/node/broker.h"
-#include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/frame.h"
+#include "broker/protocol/messages/api_versions.h"
 #include "broker/server/charged_request.h"
 #include "broker/server/connection.h"
 #include "broker/server/handlers/quotas/broker_quotas.h"
@@ -32,17 +32,20 @@ using StartCall = Result<FinishRequest> (*)(Call<Context> call);
 
 /// The mechanism that rejects requests that a client is not authorized to send.
 enum class Guard : std::uint8_t {
-  rule,  // A rule from broker/security/access/rules.h checks access. The rule is a template argument of the row.
-  handler,  // The handler checks access, using broker/server/handlers/authorization.h.
+  /// A rule from broker/security/access/rules.h checks access. The rule is a template argument of
+  /// the row.
+  rule,
+  handler,     // The handler checks access, using broker/server/handlers/authorization.h.
   nodes_only,  // No client may send the request.
-  none,  // Every client may send the request.
+  none,        // Every client may send the request.
 };
 
 /// A row of a dispatch table. A row does not compile without a Guard. The templates that make most
 /// rows also require a rule.
 template <class Context>
 struct ServedApi {
-  constexpr ServedApi(protocol::ApiKey api_key, StartCall<Context> start_api, Guard /*guard*/) : key(api_key), start(start_api) {}
+  constexpr ServedApi(protocol::ApiKey api_key, StartCall<Context> start_api, Guard /*guard*/)
+      : key(api_key), start(start_api) {}
 
   protocol::ApiKey key;
   StartCall<Context> start;
@@ -51,13 +54,16 @@ struct ServedApi {
 /// Decodes the call's request with decode_charged().
 template <class Request, class Context>
 Result<MemoryCharge> decode_call(const Call<Context>& call, Request& request) {
-  return decode_charged(call.header, call.body, call.context.caller, call.context.broker.image(), RequestSlot(request));
+  return decode_charged(call.header, call.body, call.context.caller, call.context.broker.image(),
+                        RequestSlot(request));
 }
 
 /// May suspend. `memory` is the memory that was charged for the response.
 template <class Response>
-Reply reply_to(const protocol::RequestHeader& header, const Response& response, MemoryCharge memory = {}) {
-  return {.frame = protocol::response_frame(header.correlation_id, header.api_version, response, maybe_yield),
+Reply reply_to(const protocol::RequestHeader& header, const Response& response,
+               MemoryCharge memory = {}) {
+  return {.frame = protocol::response_frame(header.correlation_id, header.api_version, response,
+                                            maybe_yield),
           .memory = std::move(memory),
           .first_error = first_error(response)};
 }
@@ -65,15 +71,18 @@ Reply reply_to(const protocol::RequestHeader& header, const Response& response, 
 /// This overload applies the quotas of `caller`: it charges the time of the request and fills in
 /// throttle_time_ms.
 template <class Response>
-Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response response, MemoryCharge memory = {}) {
+Reply reply_to(Caller& caller, const protocol::RequestHeader& header, Response response,
+               MemoryCharge memory = {}) {
   [[maybe_unused]] const std::int32_t delay_ms = throttle_time_ms(caller, header);
   if constexpr (requires { response.throttle_time_ms; }) response.throttle_time_ms = delay_ms;
   return reply_to(header, response, std::move(memory));
 }
 
-/// Calls `finish` when the request's turn comes. It is a plain function, so that all requests share one type of closure.
+/// Calls `finish` when the request's turn comes. It is a plain function, so that all requests share
+/// one type of closure.
 template <class Context>
-FinishRequest defer(Call<Context>&& call, std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
+FinishRequest defer(Call<Context>&& call,
+                    std::type_identity_t<Result<Reply> (*)(const Call<Context>&)> finish) {
   return [call = std::move(call), finish] {
     call.context.caller.throttle.responding = &call.header;
     return finish(call);
@@ -87,7 +96,8 @@ FinishRequest defer_call(Call<Context>&& call, Respond /*respond*/) {
   return defer(std::move(call), [](const Call<Context>& taken) -> Result<Reply> {
     Request request;
     MemoryCharge memory = TRY(decode_call(taken, request));
-    Reply reply = reply_to(taken.context.caller, taken.header, Respond()(taken, request), std::move(memory));
+    Reply reply =
+        reply_to(taken.context.caller, taken.header, Respond()(taken, request), std::move(memory));
     reply.memory.correct_to(reply.frame.front().held_bytes());
     return reply;
   });
@@ -107,8 +117,9 @@ Result<FinishRequest> start_outside_login(Call<Context> call) {
 /// Responds to ApiVersions with the served APIs and the cluster's features. If the client's version
 /// is newer than this build's, the response uses version 0, which every client can read, and gives
 /// this API's version range.
-Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body, Caller& caller,
-                                         std::vector<protocol::ApiKey> served, Broker& broker);
+Result<FinishRequest> start_api_versions(const protocol::RequestHeader& header, const Slice& body,
+                                         Caller& caller, std::vector<protocol::ApiKey> served,
+                                         Broker& broker);
 
 template <class Context>
 std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served) {
@@ -117,9 +128,11 @@ std::vector<protocol::ApiKey> keys_of(std::span<const ServedApi<Context>> served
   return keys;
 }
 
-/// Errors: unsupported (an API or version that is not served), malformed, truncated; as check_history().
+/// Errors: unsupported (an API or version that is not served), malformed, truncated; as
+/// check_history().
 template <class Context>
-Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context, const Slice& frame) {
+Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Context context,
+                                 const Slice& frame) {
   protocol::Reader reader(frame, context.caller.elements_max);
   reader.be_lenient();
   protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
@@ -127,7 +140,8 @@ Result<FinishRequest> start_call(std::span<const ServedApi<Context>> served, Con
   for (const ServedApi<Context>& api : served) {
     if (api.key == header.api_key) return api.start({context, std::move(header), reader.rest()});
   }
-  return Error(Errc::unsupported, "API " + std::string(to_string(header.api_key)) + " is not served");
+  return Error(Errc::unsupported,
+               "API " + std::string(to_string(header.api_key)) + " is not served");
 }
 
 }  // namespace faultline

@@ -10,9 +10,10 @@
 
 namespace faultline {
 
-/// Call it for each request, because either node may have diverged since the last one. Takes the history out of `header`.
-/// Errors: unreachable (the caller is a node of another history, or this node is left out and the request is not ApiVersions);
-/// as quorum::decode_message().
+/// Call it for each request, because either node may have diverged since the last one. Takes the
+/// history out of `header`.
+/// Errors: unreachable (the caller is a node of another history, or this node is left out and the
+/// request is not ApiVersions); as quorum::decode_message().
 Result<> check_history(quorum::Node& node, Caller& caller, protocol::RequestHeader& header);
 
 /// The error with which a node that is left out closes a connection.

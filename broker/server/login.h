@@ -1,12 +1,16 @@
-// Login: the SASL state of one connection (KIP-43, KIP-152, KIP-368). It sees each frame of a client before the dispatcher does,
-// and lets a request pass only while a login is valid.
+// Login: the SASL state of one connection (KIP-43, KIP-152, KIP-368). It sees each frame of a
+// client before the dispatcher does, and lets a request pass only while a login is valid.
 //
-//   before the handshake   one ApiVersions passes; SaslHandshake chooses the mechanism; anything else closes the connection
-//   tokens                 as bare frames after version 0 of the handshake, in SaslAuthenticate after version 1
-//   complete               requests pass, until the login's lifetime ends; a new handshake renews it, also after its end
+//   before the handshake   one ApiVersions passes; SaslHandshake chooses the mechanism; anything
+//                          else closes the connection
+//   tokens                 as bare frames after version 0 of the handshake, in SaslAuthenticate
+//                          after version 1
+//   complete               requests pass, until the login's lifetime ends; a new handshake renews
+//                          it, also after its end
 //   failed                 the client gets the error after a delay, and the connection ends
 //
-// A renewal keeps the mechanism and the user. So the principal of a connection never changes after its first request.
+// A renewal keeps the mechanism and the user. So the principal of a connection never changes after
+// its first request.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +31,8 @@ inline constexpr Duration login_step_timeout = 10s;
 class Login {
  public:
   /// All arguments must outlive this object.
-  Login(Env& env, SaslListener& listener, LoginBudget& budget, RequestStarter& starter, Caller& caller)
+  Login(Env& env, SaslListener& listener, LoginBudget& budget, RequestStarter& starter,
+        Caller& caller)
       : env_(env), listener_(listener), budget_(budget), starter_(starter), caller_(caller) {}
 
   /// Returns the remaining work if the frame belongs to a login, or nothing if the frame is a
@@ -57,7 +62,8 @@ class Login {
   Caller& caller_;
   // Volatile.
   State state_ = State::before_handshake;
-  std::int32_t version_requests_left_ = 3;  // A client may try versions of ApiVersions that the broker does not know.
+  /// A client may try versions of ApiVersions that the broker does not know.
+  std::int32_t version_requests_left_ = 3;
   sasl::Mechanism mechanism_ = sasl::Mechanism::plain;
   sasl::ServerExchange exchange_;
   bool has_principal_ = false;

@@ -23,7 +23,8 @@ Result<> LoginBudget::spend(const std::string& host, Duration cost, Time deadlin
   ++own->second.waiting;
   const Result<> waited = wait_for_turn();
   if (--own->second.waiting == 0) hosts_.erase(own);
-  if (!waited && waited.error() == Errc::timed_out) return Error(Errc::timed_out, "logins have used up max.login.cpu.percent");
+  if (!waited && waited.error() == Errc::timed_out)
+    return Error(Errc::timed_out, "logins have used up max.login.cpu.percent");
   TRY(waited);
   maybe_yield_before(cost);
   return {};

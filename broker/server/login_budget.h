@@ -2,7 +2,8 @@
 // can request them, and each costs as much as a thousand small requests. So each step is charged
 // its estimated cost in advance, and waits if the share is used up.
 //
-// Hosts take turns: a host that floods the broker delays the logins of another host by one step of its own.
+// Hosts take turns: a host that floods the broker delays the logins of another host by one step of
+// its own.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,8 @@ class LoginBudget {
   /// `percent` is the value of max.login.cpu.percent.
   LoginBudget(const Clock& clock, std::int32_t percent) : clock_(clock), percent_(percent) {}
 
-  /// Suspends until a step of this cost may be made for a peer on `host`. Errors: timed_out, cancelled.
+  /// Suspends until a step of this cost may be made for a peer on `host`. Errors: timed_out,
+  /// cancelled.
   Result<> spend(const std::string& host, Duration cost, Time deadline);
 
  private:

@@ -9,12 +9,15 @@ protocol::ErrorCode first_error(const codec::WireType& type, const void* message
   for (const codec::Field& field : type.fields) {
     const void* const member = static_cast<const char*>(message) + field.offset;
     if (field.type == &codec::Described<ErrorCode>::type) {
-      if (const ErrorCode code = *static_cast<const ErrorCode*>(member); code != ErrorCode::none) return code;
-    } else if (field.kind == codec::WireKind::array && field.type->element->kind == codec::WireKind::structure) {
+      if (const ErrorCode code = *static_cast<const ErrorCode*>(member); code != ErrorCode::none)
+        return code;
+    } else if (field.kind == codec::WireKind::array &&
+               field.type->element->kind == codec::WireKind::structure) {
       const codec::WireType& element = *field.type->element;
       const auto [first, count] = field.type->elements(member);
       for (std::size_t i = 0; i < count; ++i) {
-        const ErrorCode code = first_error(element, static_cast<const char*>(first) + i * element.size);
+        const ErrorCode code =
+            first_error(element, static_cast<const char*>(first) + i * element.size);
         if (code != ErrorCode::none) return code;
       }
     }
@@ -35,7 +38,8 @@ void count_consumer_fetch(Broker& broker, const protocol::FetchResponse& respons
   for (const protocol::FetchResponse::Topic& topic : response.responses) {
     if (&topic != &response.responses.front()) maybe_yield();
     const metadata::ClusterImage& image = broker.image();
-    const metadata::TopicImage* known = topic.topic.empty() ? image.topic(topic.topic_id) : image.topic(topic.topic);
+    const metadata::TopicImage* known =
+        topic.topic.empty() ? image.topic(topic.topic_id) : image.topic(topic.topic);
     if (known == nullptr) continue;
     TopicMeters& meters = broker.meters()->topic(known->id);
     meters.fetch_requests += topic.partitions.size();

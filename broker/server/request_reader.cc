@@ -19,7 +19,8 @@ constexpr Duration pace_interval = 1s;
 }  // namespace
 
 Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_deadline) {
-  Time deadline = buffered() > 0 ? after(clock_.now(), limits_.receive_timeout) : first_byte_deadline;
+  Time deadline =
+      buffered() > 0 ? after(clock_.now(), limits_.receive_timeout) : first_byte_deadline;
   while (buffered() < count) {
     if (begin_ > 0) {
       std::memmove(buffer_.data(), buffer_.data() + begin_, buffered());
@@ -28,9 +29,11 @@ Result<bool> RequestReader::fill_at_least(std::size_t count, Time first_byte_dea
     }
 
     const bool first = buffered() == 0;
-    const Result<std::size_t> read = stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline);
+    const Result<std::size_t> read =
+        stream_.read_some(MutableBytes(buffer_).subspan(end_), deadline);
     if (!read && read.error() == Errc::timed_out)
-      return Error(Errc::timed_out, first ? "no request within connections.max.idle.ms" : "a request arrives too slowly");
+      return Error(Errc::timed_out, first ? "no request within connections.max.idle.ms"
+                                          : "a request arrives too slowly");
 
     const std::size_t got = TRY(read);
     if (got == 0) {
@@ -63,7 +66,8 @@ Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
       pace.next_look = after(now, pace_interval);
       pace.since_look = 0;
     }
-    const Result<std::size_t> got = stream_.read_some(rest, std::min(pace.next_look, pace.deadline));
+    const Result<std::size_t> got =
+        stream_.read_some(rest, std::min(pace.next_look, pace.deadline));
     if (!got && got.error() == Errc::timed_out) continue;
     if (TRY(got) == 0) return Error(Errc::truncated, "end of stream inside a request");
     pace.since_look += *got;
@@ -93,7 +97,8 @@ Result<Frame> RequestReader::read_body(std::size_t size) {
     }
 
     if (end > body.size()) {
-      Buffer larger(end > step_bytes_max ? size : end);  // Pages use memory only once they are written.
+      // Pages use memory only once they are written.
+      Buffer larger(end > step_bytes_max ? size : end);
       if (received > 0) std::memcpy(larger.data(), body.data(), received);
       body = std::move(larger);
     }
@@ -112,9 +117,11 @@ Result<bool> RequestReader::wait_for_next() {
 Result<std::optional<Frame>> RequestReader::next() {
   if (!TRY(wait_for_next())) return std::optional<Frame>();
   const auto length = load_be<std::int32_t>(buffer_.data() + begin_);
-  if (length < 0) return Error(Errc::malformed, "a request of " + std::to_string(length) + " bytes");
+  if (length < 0)
+    return Error(Errc::malformed, "a request of " + std::to_string(length) + " bytes");
   if (length > limits_.frame_bytes_max) {
-    return Error(Errc::too_large, "a request of " + std::to_string(length) + " bytes; socket.request.max.bytes is " +
+    return Error(Errc::too_large, "a request of " + std::to_string(length) +
+                                      " bytes; socket.request.max.bytes is " +
                                       std::to_string(limits_.frame_bytes_max));
   }
   begin_ += protocol::frame_length_bytes;

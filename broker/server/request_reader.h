@@ -26,7 +26,7 @@ struct Frame {
 
 struct FrameLimits {
   std::int32_t frame_bytes_max = 0;
-  Duration idle_timeout{};  // The time limit from the end of one frame to the start of the next.
+  Duration idle_timeout{};     // The time limit from the end of one frame to the start of the next.
   Duration receive_timeout{};  // The time limit from the first byte of a frame to its last byte.
 };
 
@@ -36,9 +36,11 @@ class RequestReader {
       : stream_(stream), clock_(clock), memory_(memory), limits_(limits) {}
 
   /// Returns the next frame without its length prefix, or nothing at the end of the stream.
-  /// Errors: timed_out (idle or too slow), too_large, malformed (a negative length), truncated, connection_reset, cancelled.
+  /// Errors: timed_out (idle or too slow), too_large, malformed (a negative length), truncated,
+  /// connection_reset, cancelled.
   Result<std::optional<Frame>> next();
-  /// Waits until the next frame begins, and takes no memory for it. Returns: false at the end of the stream. Errors: as next().
+  /// Waits until the next frame begins, and takes no memory for it. Returns: false at the end of
+  /// the stream. Errors: as next().
   Result<bool> wait_for_next();
   void set_limits(const FrameLimits& limits) { limits_ = limits; }
 
@@ -48,7 +50,8 @@ class RequestReader {
   struct Pace {
     Time deadline;
     Time next_look;
-    std::size_t due_per_look = 0;  // The number of bytes needed per check for the body to arrive by the deadline.
+    // The number of bytes needed per check for the body to arrive by the deadline.
+    std::size_t due_per_look = 0;
     std::size_t since_look = 0;
   };
 

@@ -17,7 +17,8 @@ namespace faultline {
 
 /// Looks at a request's frame without decoding it.
 inline bool asks_for(protocol::ApiKey key, const Slice& frame) {
-  return frame.size() >= sizeof key && load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
+  return frame.size() >= sizeof key &&
+         load_be<std::int16_t>(frame.data()) == static_cast<std::int16_t>(key);
 }
 
 /// A finished request: the frame to send, none for acks=0; the charges are held until it is sent.
@@ -30,7 +31,8 @@ struct Reply {
   bool is_to_follower = false;
 };
 
-/// Does the second half of a request. Errors: anything; the connection is closed without a response.
+/// Does the second half of a request. Errors: anything; the connection is closed without a
+/// response.
 using FinishRequest = std::function<Result<Reply>()>;
 
 using quorum::NextFrame;
@@ -47,8 +49,8 @@ class RequestStarter {
   virtual bool is_for_nodes() const { return false; }
   /// Behaves like Broker::meters().
   virtual Meters* meters() = 0;
-  /// The cluster's metadata, once they have all that was committed before this process began. An older image could have users
-  /// that were deleted since. Suspends. Errors: timed_out, cancelled.
+  /// The cluster's metadata, once they have all that was committed before this process began. An
+  /// older image could have users that were deleted since. Suspends. Errors: timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
   /// Counts a client's connection against the connection rate limits, unless it is already counted.
   /// Suspends.
@@ -60,7 +62,10 @@ class RequestStarter {
   virtual Result<FinishRequest> start(const Slice& frame, Caller& caller) = 0;
   /// Returns false if a node's first frame uses Kafka's protocol. Otherwise serves the stream, and
   /// returns true when it can be closed. Suspends.
-  virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/, const NextFrame& /*next*/) { return false; }
+  virtual bool take_over(Stream& /*stream*/, const Slice& /*first_frame*/,
+                         const NextFrame& /*next*/) {
+    return false;
+  }
 };
 
 }  // namespace faultline

@@ -23,9 +23,13 @@ std::size_t all_topics_bytes(const ClusterImage& image) {
   return bytes;
 }
 
-std::size_t settings_bytes(std::size_t resources) { return resources * topic_config_table().keys().size() * item_bytes; }
+std::size_t settings_bytes(std::size_t resources) {
+  return resources * topic_config_table().keys().size() * item_bytes;
+}
 
-std::size_t all_acls_bytes(const ClusterImage& image) { return 4 * image.acls().text_bytes() + item_bytes * image.acls().size(); }
+std::size_t all_acls_bytes(const ClusterImage& image) {
+  return 4 * image.acls().text_bytes() + item_bytes * image.acls().size();
+}
 
 }  // namespace
 
@@ -33,11 +37,16 @@ std::size_t description_bytes(const protocol::CreateTopicsRequest& request, cons
   return settings_bytes(request.topics.size());
 }
 
-std::size_t description_bytes(const protocol::DeleteAclsRequest&, const ClusterImage& image) { return all_acls_bytes(image); }
+std::size_t description_bytes(const protocol::DeleteAclsRequest&, const ClusterImage& image) {
+  return all_acls_bytes(image);
+}
 
-std::size_t description_bytes(const protocol::DescribeAclsRequest&, const ClusterImage& image) { return all_acls_bytes(image); }
+std::size_t description_bytes(const protocol::DescribeAclsRequest&, const ClusterImage& image) {
+  return all_acls_bytes(image);
+}
 
-std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&, const ClusterImage& image) {
+std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&,
+                              const ClusterImage& image) {
   std::size_t bytes = 0;
   for (const metadata::QuotaTable& quotas : image.quotas()) {
     for (const auto& [entity, value] : quotas) bytes += 2 * (item_bytes + entity.name_bytes());
@@ -45,44 +54,55 @@ std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&, cons
   return bytes;
 }
 
-std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const ClusterImage& image) {
-  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);  // The two extra resources are this broker and the defaults for all brokers.
-  return settings_bytes(described) * (request.include_documentation || request.include_synonyms ? 4 : 1);
+std::size_t description_bytes(const protocol::DescribeConfigsRequest& request,
+                              const ClusterImage& image) {
+  // The two extra resources are this broker and the defaults for all brokers.
+  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);
+  return settings_bytes(described) *
+         (request.include_documentation || request.include_synonyms ? 4 : 1);
 }
 
 std::size_t description_bytes(const protocol::DescribeLogDirsRequest&, const ClusterImage& image) {
   return all_topics_bytes(image);
 }
 
-std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest&, const ClusterImage& image) {
+std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest&,
+                              const ClusterImage& image) {
   return all_topics_bytes(image);
 }
 
-std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request, const metadata::ClusterImage& image) {
+std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request,
+                              const metadata::ClusterImage& image) {
   constexpr std::size_t bytes_per_credential = 256;
   if (request.users && !request.users->empty()) return 0;
   std::size_t bytes = 0;
-  for (const auto& [name, credential] : image.scram_credentials()) bytes += bytes_per_credential + 3 * credential.user.size();
+  for (const auto& [name, credential] : image.scram_credentials())
+    bytes += bytes_per_credential + 3 * credential.user.size();
   return bytes;
 }
 
-std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const ClusterImage& image) {
+std::size_t description_bytes(const protocol::ElectLeadersRequest& request,
+                              const ClusterImage& image) {
   return request.topic_partitions ? 0 : all_topics_bytes(image);
 }
 
-std::size_t description_bytes(const protocol::ListConfigResourcesRequest&, const ClusterImage& image) {
+std::size_t description_bytes(const protocol::ListConfigResourcesRequest&,
+                              const ClusterImage& image) {
   std::size_t bytes = all_topics_bytes(image);
-  for (const auto& [resource, values] : image.configs()) bytes += 4 * resource.second.size() + item_bytes;
+  for (const auto& [resource, values] : image.configs())
+    bytes += 4 * resource.second.size() + item_bytes;
   return bytes;
 }
 
-std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const ClusterImage& image) {
+std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request,
+                              const ClusterImage& image) {
   return request.topics ? 0 : all_topics_bytes(image);
 }
 
 std::size_t description_bytes(const protocol::MetadataRequest& request, const ClusterImage& image) {
   constexpr std::size_t looked_up_max = 100;
-  if (!request.topics || request.topics->empty() || request.topics->size() > looked_up_max) return all_topics_bytes(image);
+  if (!request.topics || request.topics->empty() || request.topics->size() > looked_up_max)
+    return all_topics_bytes(image);
   std::size_t bytes = 0;
   for (const auto& wanted : *request.topics) {
     const metadata::TopicImage* topic = image.topic(wanted.topic_id);

@@ -14,17 +14,29 @@ template <class Request>
 std::size_t description_bytes(const Request&, const metadata::ClusterImage&) {
   return 0;
 }
-std::size_t description_bytes(const protocol::CreateTopicsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DeleteAclsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeAclsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeClientQuotasRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeConfigsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeLogDirsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::ElectLeadersRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::ListConfigResourcesRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request, const metadata::ClusterImage& image);
-std::size_t description_bytes(const protocol::MetadataRequest& request, const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::CreateTopicsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DeleteAclsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeAclsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeClientQuotasRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeConfigsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeLogDirsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeTopicPartitionsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::DescribeUserScramCredentialsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::ElectLeadersRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::ListConfigResourcesRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::ListPartitionReassignmentsRequest& request,
+                              const metadata::ClusterImage& image);
+std::size_t description_bytes(const protocol::MetadataRequest& request,
+                              const metadata::ClusterImage& image);
 
 }  // namespace faultline

@@ -10,7 +10,8 @@ namespace faultline {
 namespace {
 
 /// Runs the broker and its listeners, from the moment when they are bound.
-Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, const BrokerWatch& watch) {
+Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
+               const BrokerWatch& watch) {
   Admission admission(env, broker.config_in_force());
   BrokerServer server(env, broker, admission);
   std::optional<ControllerServer> controllers;
@@ -31,7 +32,8 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop, co
     });
   }
   if (watch.companion) parts.start("watch", [&] { return watch.companion(broker); });
-  if (watch.read_key) parts.start("key", [&] { return broker.quorum().authenticator().follow_key(watch.read_key); });
+  if (watch.read_key)
+    parts.start("key", [&] { return broker.quorum().authenticator().follow_key(watch.read_key); });
   parts.start("stop", [&] { return stop.wait(); });
   TaskGroup readiness(env.tasks);
   readiness.spawn("ready", [&] {

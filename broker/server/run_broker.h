@@ -18,7 +18,8 @@ struct BrokerWatch {
   std::function<void(Broker&)> on_opened = {};
   /// Clients are served: the broker is registered and not fenced.
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
-  /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be used any more.
+  /// The broker, if it was opened, is about to be destroyed, which may take a while. It must not be
+  /// used any more.
   std::function<void()> on_going = {};
   /// If set, the cluster key can be replaced while the broker runs.
   quorum::ReadKey read_key = {};

@@ -20,30 +20,42 @@ constexpr Duration issuer_timeout = 3s;
 // present a token with an unknown key.
 constexpr Duration issuer_pause = 5s;
 
-std::optional<sasl::ScramCredential> credential_in(const metadata::ClusterImage& image, Mechanism mechanism,
-                                                   std::string_view user) {
-  const auto found = image.scram_credentials().find({std::string(user), static_cast<std::int8_t>(mechanism)});
+std::optional<sasl::ScramCredential> credential_in(const metadata::ClusterImage& image,
+                                                   Mechanism mechanism, std::string_view user) {
+  const auto found =
+      image.scram_credentials().find({std::string(user), static_cast<std::int8_t>(mechanism)});
   if (found == image.scram_credentials().end()) return std::nullopt;
   const metadata::ScramRecord& record = found->second;
-  return sasl::ScramCredential{std::string(as_text(record.salt)), record.iterations, std::string(as_text(record.stored_key)),
+  return sasl::ScramCredential{std::string(as_text(record.salt)), record.iterations,
+                               std::string(as_text(record.stored_key)),
                                std::string(as_text(record.server_key))};
 }
 
 }  // namespace
 
-Result<std::unique_ptr<SaslListener>> SaslListener::open(Env& env, const BrokerConfig& config, const std::string& name) {
-  const auto wrong = [&](const std::string& what) { return Error(Errc::invalid_argument, "listener " + name + ": " + what); };
+Result<std::unique_ptr<SaslListener>> SaslListener::open(Env& env, const BrokerConfig& config,
+                                                         const std::string& name) {
+  const auto wrong = [&](const std::string& what) {
+    return Error(Errc::invalid_argument, "listener " + name + ": " + what);
+  };
   if (config.trusts_all_peers())
-    return wrong("any peer could skip the login as a node, since no cluster key is required: see `faultline key --help`");
-  std::unique_ptr<SaslListener> listener(new SaslListener(env, security_settings_of(config.security, name)));
+    return wrong(
+        "any peer could skip the login as a node, since no cluster key is required: see `faultline "
+        "key --help`");
+  std::unique_ptr<SaslListener> listener(
+      new SaslListener(env, security_settings_of(config.security, name)));
   for (const std::string_view wanted : list_items(listener->settings_.sasl_enabled_mechanisms)) {
     const std::optional<Mechanism> mechanism = sasl::mechanism_named(in_capitals(wanted));
-    if (!mechanism) return wrong("sasl.enabled.mechanisms: " + std::string(wanted) + " is not served");
-    const Result<> enabled = listener->enable(*mechanism, security_settings_of(config.security, name, wanted));
-    if (!enabled) return enabled.error() == Errc::cancelled ? enabled.error() : wrong(enabled.error().detail);
+    if (!mechanism)
+      return wrong("sasl.enabled.mechanisms: " + std::string(wanted) + " is not served");
+    const Result<> enabled =
+        listener->enable(*mechanism, security_settings_of(config.security, name, wanted));
+    if (!enabled)
+      return enabled.error() == Errc::cancelled ? enabled.error() : wrong(enabled.error().detail);
   }
   if (listener->lifetimes_.empty())
-    return wrong("sasl.enabled.mechanisms must name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+    return wrong(
+        "sasl.enabled.mechanisms must name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
   return listener;
 }
 
@@ -52,8 +64,11 @@ Result<> SaslListener::enable(Mechanism mechanism, const SecuritySettings& own) 
   if (mechanism == Mechanism::oauthbearer) return enable_tokens(own);
   if (mechanism != Mechanism::plain) return {};
   if (!own.sasl_jaas_config.empty()) plain_users_ = TRY(sasl::parse_jaas(own.sasl_jaas_config));
-  if (std::ranges::any_of(plain_users_, [](const auto& option) { return option.first.starts_with("user_"); })) return {};
-  return Error(Errc::invalid_argument, "PLAIN needs users, as options user_NAME=\"PASSWORD\" in sasl.jaas.config");
+  if (std::ranges::any_of(plain_users_,
+                          [](const auto& option) { return option.first.starts_with("user_"); }))
+    return {};
+  return Error(Errc::invalid_argument,
+               "PLAIN needs users, as options user_NAME=\"PASSWORD\" in sasl.jaas.config");
 }
 
 Result<> SaslListener::enable_tokens(const SecuritySettings& own) {
@@ -69,13 +84,16 @@ Result<> SaslListener::enable_tokens(const SecuritySettings& own) {
     return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer." + std::string(key));
   };
   if (keys_url_.empty()) return needs("jwks.endpoint.url");
-  if (token_rules_.issuer.empty() && !own.sasl_oauthbearer_allow_unverified_issuer) return needs("expected.issuer");
-  if (token_rules_.audiences.empty() && !own.sasl_oauthbearer_allow_unverified_audience) return needs("expected.audience");
+  if (token_rules_.issuer.empty() && !own.sasl_oauthbearer_allow_unverified_issuer)
+    return needs("expected.issuer");
+  if (token_rules_.audiences.empty() && !own.sasl_oauthbearer_allow_unverified_audience)
+    return needs("expected.audience");
 
   if (keys_url_.starts_with("http")) {
     refresh_keys();
   } else if (const Result<> read = read_keys(); !read) {
-    return Error(read.error().code, "sasl.oauthbearer.jwks.endpoint.url: " + to_string(read.error()));
+    return Error(read.error().code,
+                 "sasl.oauthbearer.jwks.endpoint.url: " + to_string(read.error()));
   }
   return {};
 }
@@ -87,7 +105,8 @@ std::vector<std::string> SaslListener::mechanism_names() const {
 }
 
 Result<> SaslListener::read_keys() {
-  keys_ = TRY(sasl::KeySet::parse(TRY(web::read_url(env_, keys_url_, after(env_.clock.now(), issuer_timeout)))));
+  keys_ = TRY(sasl::KeySet::parse(
+      TRY(web::read_url(env_, keys_url_, after(env_.clock.now(), issuer_timeout)))));
   keys_due_ = after(env_.clock.now(), keys_interval_);
   return {};
 }
@@ -108,20 +127,26 @@ Result<sasl::Identity> SaslListener::check_token(std::string_view jwt) {
   return check_jwt(jwt, *keys_, token_rules_, env_.clock.wall_now());
 }
 
-Result<sasl::ServerExchange> SaslListener::begin(Mechanism mechanism, const metadata::ClusterImage& image) {
+Result<sasl::ServerExchange> SaslListener::begin(Mechanism mechanism,
+                                                 const metadata::ClusterImage& image) {
   if (mechanism == Mechanism::plain)
-    return sasl::ServerExchange([this](std::string_view token) { return sasl::check_plain(token, plain_users_); });
+    return sasl::ServerExchange(
+        [this](std::string_view token) { return sasl::check_plain(token, plain_users_); });
   if (mechanism == Mechanism::oauthbearer) {
     if (!keys_ || env_.clock.now() >= keys_due_) refresh_keys();
-    if (!keys_) return Error(Errc::unreachable, "the keys of the tokens' issuer have not been read yet");
-    return sasl::ServerExchange(sasl::BearerServer([this](std::string_view jwt) { return check_token(jwt); }));
+    if (!keys_)
+      return Error(Errc::unreachable, "the keys of the tokens' issuer have not been read yet");
+    return sasl::ServerExchange(
+        sasl::BearerServer([this](std::string_view jwt) { return check_token(jwt); }));
   }
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   env_.secrets.fill(random);
-  const auto find = [&image, mechanism](std::string_view user) { return credential_in(image, mechanism, user); };
+  const auto find = [&image, mechanism](std::string_view user) {
+    return credential_in(image, mechanism, user);
+  };
   // Use the producer id secret, because all brokers share it and it never changes.
-  return sasl::ServerExchange(
-      sasl::ScramServer(mechanism, find, sasl::printable_nonce(random), to_string(image.producer_ids().secret)));
+  return sasl::ServerExchange(sasl::ScramServer(mechanism, find, sasl::printable_nonce(random),
+                                                to_string(image.producer_ids().secret)));
 }
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
-// SaslListener: the ways to log in on one listener, and what each is checked against. PLAIN has its users in the settings, SCRAM
-// in the cluster's metadata, and OAUTHBEARER has the public keys of an issuer.
+// SaslListener: the ways to log in on one listener, and what each is checked against. PLAIN has its
+// users in the settings, SCRAM in the cluster's metadata, and OAUTHBEARER has the public keys of an
+// issuer.
 #pragma once
 
 #include <map>
@@ -18,9 +19,11 @@ namespace faultline {
 
 class SaslListener {
  public:
-  /// Reads the issuer's keys, if there is one. An issuer that cannot be reached does not keep the broker from starting. Suspends.
+  /// Reads the issuer's keys, if there is one. An issuer that cannot be reached does not keep the
+  /// broker from starting. Suspends.
   /// Errors: invalid_argument, with the setting.
-  static Result<std::unique_ptr<SaslListener>> open(Env& env, const BrokerConfig& config, const std::string& name);
+  static Result<std::unique_ptr<SaslListener>> open(Env& env, const BrokerConfig& config,
+                                                    const std::string& name);
 
   const SecuritySettings& settings() const { return settings_; }
   std::vector<std::string> mechanism_names() const;
@@ -28,9 +31,11 @@ class SaslListener {
   /// How long a login lasts at most; 0: there is no limit. Requires: serves(mechanism).
   Duration lifetime(sasl::Mechanism mechanism) const { return lifetimes_.at(mechanism); }
 
-  /// Begins a login. `image` outlives it. This and the login's steps may suspend. Requires: serves(mechanism).
+  /// Begins a login. `image` outlives it. This and the login's steps may suspend. Requires:
+  /// serves(mechanism).
   /// Errors: unreachable (the issuer's keys were never read).
-  Result<sasl::ServerExchange> begin(sasl::Mechanism mechanism, const metadata::ClusterImage& image);
+  Result<sasl::ServerExchange> begin(sasl::Mechanism mechanism,
+                                     const metadata::ClusterImage& image);
 
  private:
   SaslListener(Env& env, SecuritySettings settings) : env_(env), settings_(std::move(settings)) {}
@@ -51,7 +56,7 @@ class SaslListener {
   Duration keys_interval_{};
   // Volatile.
   std::optional<sasl::KeySet> keys_;
-  Time keys_due_{};  // The time when the keys must be read again.
+  Time keys_due_{};   // The time when the keys must be read again.
   Time next_read_{};  // The earliest time of the next read.
 };
 

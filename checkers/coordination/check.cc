@@ -19,29 +19,34 @@ MaybeFinding check_order(const SessionHistory& session) {
   const Step* newest = nullptr;
   for (const Step& step : session.steps) {
     if (step.kind == Step::Kind::connected && step.session != session.id) {
-      return finding_of(anomaly::session_replaced, session, "", {&step},
-                        fmt::format("{} asked for its session {}, and was given the new session {} without being told",
-                                    session.client, hex(session.id), hex(step.session)));
+      return finding_of(
+          anomaly::session_replaced, session, "", {&step},
+          fmt::format(
+              "{} asked for its session {}, and was given the new session {} without being told",
+              session.client, hex(session.id), hex(step.session)));
     }
     // A client does not keep the zxid of an event.
     if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
     if (newest != nullptr && step.zxid < newest->zxid) {
-      return finding_of(
-          anomaly::session_went_back, session, step.path, {newest, &step},
-          fmt::format("{} saw zxid {} after it had seen zxid {}", session.client, hex(step.zxid), hex(newest->zxid)));
+      return finding_of(anomaly::session_went_back, session, step.path, {newest, &step},
+                        fmt::format("{} saw zxid {} after it had seen zxid {}", session.client,
+                                    hex(step.zxid), hex(newest->zxid)));
     }
     newest = &step;
   }
   return std::nullopt;
 }
 
-std::string version_text(std::optional<Zxid> mzxid) { return mzxid ? "as it was set at zxid " + hex(*mzxid) : "as missing"; }
+std::string version_text(std::optional<Zxid> mzxid) {
+  return mzxid ? "as it was set at zxid " + hex(*mzxid) : "as missing";
+}
 
-MaybeFinding check_response(const SessionHistory& session, const Step& step, const Timeline& timeline) {
+MaybeFinding check_response(const SessionHistory& session, const Step& step,
+                            const Timeline& timeline) {
   const auto wrong_read = [&](const std::string& saw, const std::string& truth) {
     return finding_of(anomaly::wrong_read, session, step.path, {&step},
-                      fmt::format("at zxid {} {} saw {} {}, and should have seen it {}", hex(step.zxid), session.client,
-                                  step.path, saw, truth));
+                      fmt::format("at zxid {} {} saw {} {}, and should have seen it {}",
+                                  hex(step.zxid), session.client, step.path, saw, truth));
   };
 
   if (step.kind == Step::Kind::read || step.kind == Step::Kind::listed) {
@@ -50,7 +55,9 @@ MaybeFinding check_response(const SessionHistory& session, const Step& step, con
   }
   if (step.kind == Step::Kind::listed) {
     const std::vector<std::string> children = timeline.children_at(step.path, step.zxid);
-    const auto text = [](const std::vector<std::string>& names) { return fmt::format("with [{}]", fmt::join(names, ", ")); };
+    const auto text = [](const std::vector<std::string>& names) {
+      return fmt::format("with [{}]", fmt::join(names, ", "));
+    };
     if (step.children != children) return wrong_read(text(step.children), text(children));
   }
 
@@ -58,10 +65,12 @@ MaybeFinding check_response(const SessionHistory& session, const Step& step, con
   const std::vector<Timeline::Event>& events = timeline.of(step.path);
   const auto creation = std::ranges::find(events, step.zxid, &Timeline::Event::zxid);
   if (creation == events.end()) return wrong_read("as created", "as missing");
-  if (step.path.ends_with(fmt::format("{:0{}}", creation->older_siblings, sequence_digits))) return std::nullopt;
-  checkers::Finding finding = finding_of(anomaly::wrong_sequence, session, step.path, {&step},
-                                         fmt::format("{} got the name {}, although the parent had had {} children",
-                                                     session.client, step.path, creation->older_siblings));
+  if (step.path.ends_with(fmt::format("{:0{}}", creation->older_siblings, sequence_digits)))
+    return std::nullopt;
+  checkers::Finding finding =
+      finding_of(anomaly::wrong_sequence, session, step.path, {&step},
+                 fmt::format("{} got the name {}, although the parent had had {} children",
+                             session.client, step.path, creation->older_siblings));
   finding.also_about.push_back(znode_subject(step.path.substr(0, step.path.rfind('/'))));
   return finding;
 }
@@ -80,7 +89,9 @@ MaybeFinding check_responses(const SessionHistory& session, const Timeline& time
 // silent for its whole timeout.
 MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expiry) {
   const Step* last_heard = nullptr;
-  std::size_t unconfirmed = 0;  // The index of this connection's first response whose request is not known to have reached the quorum.
+  // The index of this connection's first response whose request is not known to have reached the
+  // quorum.
+  std::size_t unconfirmed = 0;
   for (std::size_t index = 0; index < session.steps.size(); ++index) {
     const Step& step = session.steps[index];
     if (step.kind == Step::Kind::connected) {
@@ -89,8 +100,10 @@ MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expi
     }
     if (step.kind == Step::Kind::connected || step.kind == Step::Kind::event) continue;
     const bool is_in_time = last_heard != nullptr && step.at < last_heard->sent + session.timeout;
-    for (; is_in_time && session.steps[unconfirmed].at + session.timeout / 3 < step.sent; ++unconfirmed) {
-      if (session.steps[unconfirmed].kind != Step::Kind::event) last_heard = &session.steps[unconfirmed];
+    for (; is_in_time && session.steps[unconfirmed].at + session.timeout / 3 < step.sent;
+         ++unconfirmed) {
+      if (session.steps[unconfirmed].kind != Step::Kind::event)
+        last_heard = &session.steps[unconfirmed];
     }
   }
   if (last_heard == nullptr || expiry.at >= last_heard->sent + session.timeout) return std::nullopt;
@@ -98,7 +111,8 @@ MaybeFinding check_expiry(const SessionHistory& session, const Transaction& expi
   using std::chrono::milliseconds;
   checkers::Finding finding = finding_of(
       anomaly::session_expired_early, session, "", {last_heard},
-      fmt::format("session {} of {} expired {} ms after a request that had reached the quorum, with a timeout of {} ms",
+      fmt::format("session {} of {} expired {} ms after a request that had reached the quorum, "
+                  "with a timeout of {} ms",
                   hex(session.id), session.client, (expiry.at - last_heard->sent) / milliseconds(1),
                   session.timeout / milliseconds(1)));
   finding.seen = checkers::Sighting{last_heard->sent, expiry.at};
@@ -120,8 +134,9 @@ MaybeFinding check_ephemerals(const std::vector<Transaction>& transactions) {
       return checkers::Finding{
           .anomaly = std::string(anomaly::ephemeral_outlives_session),
           .subject = znode_subject(path),
-          .sentence = fmt::format("the ephemeral znode {} exists at zxid {}, although its session {} has ended", path,
-                                  hex(transaction.zxid), hex(owner)),
+          .sentence = fmt::format(
+              "the ephemeral znode {} exists at zxid {}, although its session {} has ended", path,
+              hex(transaction.zxid), hex(owner)),
           .seen = checkers::Sighting{transaction.at, transaction.at},
           .also_about = {session_subject(owner)}};
     }
@@ -136,15 +151,19 @@ MaybeFinding check_lock(const std::vector<GuardedWrite>& writes, const Timeline&
     if (write.lock == before.lock) continue;
     const bool is_former = write.acquired < before.acquired;
     const GuardedWrite& first = is_former ? write : before;
-    const bool overlap = timeline.mzxid_at(first.lock, std::max(write.acquired, before.acquired)).has_value();
+    const bool overlap =
+        timeline.mzxid_at(first.lock, std::max(write.acquired, before.acquired)).has_value();
     if (!overlap && !is_former) continue;
 
     return checkers::Finding{
-        .anomaly = std::string(overlap ? anomaly::two_lock_holders : anomaly::former_holder_accepted),
+        .anomaly =
+            std::string(overlap ? anomaly::two_lock_holders : anomaly::former_holder_accepted),
         .subject = znode_subject(first.lock),
         .witness = {before.operation, write.operation},
-        .sentence = overlap ? fmt::format("{} and {} held the lock at the same time", before.client, write.client)
-                            : fmt::format("the resource accepted a write of {}, which had lost the lock, after one of {}",
+        .sentence = overlap ? fmt::format("{} and {} held the lock at the same time", before.client,
+                                          write.client)
+                            : fmt::format("the resource accepted a write of {}, which had lost the "
+                                          "lock, after one of {}",
                                           write.client, before.client),
         .also_about = {znode_subject(is_former ? before.lock : write.lock)}};
   }
@@ -157,7 +176,8 @@ std::vector<checkers::Finding> check(const History& history) {
   const Timeline timeline(history.transactions);
   std::map<SessionId, const Transaction*> expiries;
   for (const Transaction& transaction : history.transactions) {
-    if (transaction.is_expiry && history.has_true_clocks) expiries[transaction.ended] = &transaction;
+    if (transaction.is_expiry && history.has_true_clocks)
+      expiries[transaction.ended] = &transaction;
   }
 
   std::multimap<Time, checkers::Finding> findings;
@@ -199,15 +219,18 @@ std::vector<checkers::Examined> examined_in(const History& history) {
     expired += transaction.is_expiry && history.has_true_clocks ? 1 : 0;
   }
 
-  return {examined({"connections", {session_replaced}}, steps[Step::Kind::connected]),
-          examined({"responses", {session_went_back}}, responses),
-          examined({"reads compared with the tree", {wrong_read}}, steps[Step::Kind::read] + steps[Step::Kind::listed]),
-          examined({"sequential znodes", {wrong_sequence}}, steps[Step::Kind::numbered]),
-          examined({"watches that were set", {event_lost}}, watches),
-          examined({"watch events", {event_invented, event_without_right}}, steps[Step::Kind::event]),
-          examined({"sessions that ended", {ephemeral_outlives_session}}, ended),
-          examined({"sessions that expired under true clocks", {session_expired_early}}, expired),
-          examined({"writes under a lock", {two_lock_holders, former_holder_accepted}}, history.guarded_writes.size())};
+  return {
+      examined({"connections", {session_replaced}}, steps[Step::Kind::connected]),
+      examined({"responses", {session_went_back}}, responses),
+      examined({"reads compared with the tree", {wrong_read}},
+               steps[Step::Kind::read] + steps[Step::Kind::listed]),
+      examined({"sequential znodes", {wrong_sequence}}, steps[Step::Kind::numbered]),
+      examined({"watches that were set", {event_lost}}, watches),
+      examined({"watch events", {event_invented, event_without_right}}, steps[Step::Kind::event]),
+      examined({"sessions that ended", {ephemeral_outlives_session}}, ended),
+      examined({"sessions that expired under true clocks", {session_expired_early}}, expired),
+      examined({"writes under a lock", {two_lock_holders, former_holder_accepted}},
+               history.guarded_writes.size())};
 }
 
 }  // namespace faultline::coordination

@@ -1,9 +1,9 @@
 // A History records a run of a service with ZooKeeper's semantics. It holds the committed
 // transactions and the observations of each session.
 //
-// Each response and each event has a zxid, which places it among the transactions. So the checker needs no search: it compares
-// what a client saw with the tree at that zxid. Whether writes took effect in an order that fits real time is a question for
-// checkers/linearizability.
+// Each response and each event has a zxid, which places it among the transactions. So the checker
+// needs no search: it compares what a client saw with the tree at that zxid. Whether writes took
+// effect in an order that fits real time is a question for checkers/linearizability.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ enum class EventType : std::uint8_t { created = 1, deleted, data_changed, childr
 struct Change {
   EventType type = EventType::created;
   std::string path{};
-  SessionId owner = 0;  // The owner is set when an ephemeral znode is created.
+  SessionId owner = 0;    // The owner is set when an ephemeral znode is created.
   bool is_public = true;  // Whether the watching sessions may read the znode.
 
   bool operator==(const Change&) const = default;
@@ -47,7 +47,7 @@ struct Step {
     connected,
     event,
     // Responses.
-    read,  // An exists or getData call.
+    read,      // An exists or getData call.
     listed,    // getChildren
     numbered,  // A sequential create that succeeded.
     restored,  // setWatches
@@ -55,16 +55,18 @@ struct Step {
   };
 
   Kind kind = Kind::other;
-  std::optional<std::uint32_t> operation{};  // The step's index among the operations of the run, for use in a witness.
+  /// The step's index among the operations of the run, for use in a witness.
+  std::optional<std::uint32_t> operation{};
   /// When the request was sent. For `connected`, when the quorum gave the session to this
   /// connection.
   Time sent{};
   Time at{};
   Zxid zxid = 0;  // The zxid is -1 for an event that a restored watch has missed.
   std::string path{};
-  std::optional<Zxid> mzxid{};  // The znode's mzxid in a `read` or `listed` step. It is unset if the znode did not exist.
+  /// The znode's mzxid in a `read` or `listed` step. It is unset if the znode did not exist.
+  std::optional<Zxid> mzxid{};
   std::vector<std::string> children{};  // The sorted children in a `listed` step.
-  Watch watch = Watch::none;  // The watch that the response has set.
+  Watch watch = Watch::none;            // The watch that the response has set.
   EventType event = EventType::created;
   SessionId session = 0;  // The session id in a `connected` step.
 };
@@ -80,14 +82,15 @@ struct SessionHistory {
 struct GuardedWrite {
   std::string client{};
   std::string lock{};  // The client's lock znode.
-  Zxid acquired = 0;  // The zxid at which the client saw that it held the lock.
+  Zxid acquired = 0;   // The zxid at which the client saw that it held the lock.
   std::uint32_t operation = 0;
 };
 
 struct History {
   std::vector<Transaction> transactions{};  // The transactions, sorted by zxid.
   std::vector<SessionHistory> sessions{};
-  std::vector<GuardedWrite> guarded_writes{};  // The guarded writes in the order in which they were accepted.
+  /// The guarded writes in the order in which they were accepted.
+  std::vector<GuardedWrite> guarded_writes{};
   bool has_true_clocks = true;  // Whether every server's clock ran at the correct rate.
 };
 

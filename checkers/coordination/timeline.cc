@@ -10,10 +10,12 @@ namespace faultline::coordination {
 
 Timeline::Timeline(const std::vector<Transaction>& transactions) {
   std::map<std::string, std::int64_t> children_created;
-  events_.push_back({0, EventType::created, "/zookeeper/config"});  // This znode exists from the start.
+  // This znode exists from the start.
+  events_.push_back({0, EventType::created, "/zookeeper/config"});
   for (const Transaction& transaction : transactions) {
     for (const Change& change : transaction.changes) {
-      const std::string parent = change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
+      const std::string parent =
+          change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
       Event event{transaction.zxid, change.type, change.path, change.is_public};
       if (change.type == EventType::created) event.older_siblings = children_created[parent]++;
       if (change.type == EventType::deleted) children_created.erase(change.path);
@@ -38,7 +40,8 @@ const std::vector<Timeline::Event>& Timeline::of(const std::string& path) const 
 
 std::optional<Zxid> Timeline::mzxid_at(const std::string& path, Zxid zxid) const {
   const std::vector<Event>& events = of(path);
-  for (auto next = std::ranges::upper_bound(events, zxid, {}, &Event::zxid); next != events.begin();) {
+  for (auto next = std::ranges::upper_bound(events, zxid, {}, &Event::zxid);
+       next != events.begin();) {
     const Event& last = *--next;
     if (last.type != EventType::children_changed)
       return last.type == EventType::deleted ? std::nullopt : std::optional(last.zxid);
@@ -64,17 +67,24 @@ std::vector<std::string> Timeline::children_at(const std::string& path, Zxid zxi
 std::string hex(std::int64_t number) { return fmt::format("{:#x}", number); }
 
 std::string event_text(EventType type, const std::string& path) {
-  constexpr std::array names{"NodeCreated ", "NodeDeleted ", "NodeDataChanged ", "NodeChildrenChanged "};
+  constexpr std::array names{"NodeCreated ", "NodeDeleted ", "NodeDataChanged ",
+                             "NodeChildrenChanged "};
   return names.at(static_cast<std::size_t>(type) - 1) + path;
 }
 
 checkers::Subject znode_subject(std::string path) { return {"znode", std::move(path)}; }
-checkers::Subject session_subject(SessionId session) { return {"session", "session " + hex(session)}; }
+checkers::Subject session_subject(SessionId session) {
+  return {"session", "session " + hex(session)};
+}
 
-checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session, const std::string& path,
-                             std::initializer_list<const Step*> steps, const std::string& sentence) {
-  checkers::Finding finding{.anomaly = std::string(anomaly), .subject = session_subject(session.id), .sentence = sentence};
-  if (!path.empty()) finding.also_about.push_back(std::exchange(finding.subject, znode_subject(path)));
+checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session,
+                             const std::string& path, std::initializer_list<const Step*> steps,
+                             const std::string& sentence) {
+  checkers::Finding finding{.anomaly = std::string(anomaly),
+                            .subject = session_subject(session.id),
+                            .sentence = sentence};
+  if (!path.empty())
+    finding.also_about.push_back(std::exchange(finding.subject, znode_subject(path)));
   for (const Step* step : steps) {
     if (step->operation) finding.witness.push_back(*step->operation);
     finding.seen = checkers::Sighting{finding.seen ? finding.seen->from : step->at, step->at};

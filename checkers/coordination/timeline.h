@@ -18,7 +18,9 @@ class Timeline {
     EventType type = EventType::created;
     std::string path{};
     bool is_public = true;
-    std::int64_t older_siblings = 0;  // The number of children that the parent has had before this znode. It is set only for a creation.
+    // The number of children that the parent has had before this znode. It is set only for a
+    // creation.
+    std::int64_t older_siblings = 0;
   };
 
   explicit Timeline(const std::vector<Transaction>& transactions);
@@ -35,7 +37,8 @@ class Timeline {
  private:
   std::vector<Event> events_;
   std::map<std::string, std::vector<Event>> by_path_;
-  std::map<std::string, std::vector<Event>> by_parent_;  // The creation and deletion events, by parent path.
+  /// The creation and deletion events, by parent path.
+  std::map<std::string, std::vector<Event>> by_parent_;
 };
 
 // --- text for findings ---
@@ -48,7 +51,8 @@ checkers::Subject znode_subject(std::string path);
 checkers::Subject session_subject(SessionId session);
 /// Returns a finding about the session, and about the znode at `path` unless that is empty. Its
 /// witness is the operations of `steps`.
-checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session, const std::string& path,
-                             std::initializer_list<const Step*> steps, const std::string& sentence);
+checkers::Finding finding_of(std::string_view anomaly, const SessionHistory& session,
+                             const std::string& path, std::initializer_list<const Step*> steps,
+                             const std::string& sentence);
 
 }  // namespace faultline::coordination

@@ -18,15 +18,18 @@ bool fires_once(Watch watch) { return watch != Watch::persistent && watch != Wat
 /// Returns whether the event fires a watch. `set` is the response that set the watch.
 bool fires(const Step& set, EventType type, const std::string& path) {
   if (set.watch == Watch::recursive)
-    return type != EventType::children_changed && (path == set.path || path.starts_with(set.path == "/" ? "/" : set.path + "/"));
+    return type != EventType::children_changed &&
+           (path == set.path || path.starts_with(set.path == "/" ? "/" : set.path + "/"));
   if (path != set.path) return false;
-  if (set.watch == Watch::children) return type == EventType::children_changed || type == EventType::deleted;
+  if (set.watch == Watch::children)
+    return type == EventType::children_changed || type == EventType::deleted;
   return set.watch == Watch::persistent || type != EventType::children_changed;
 }
 
 class WatchChecker {
  public:
-  WatchChecker(const SessionHistory& session, const Timeline& timeline) : session_(session), timeline_(timeline) {}
+  WatchChecker(const SessionHistory& session, const Timeline& timeline)
+      : session_(session), timeline_(timeline) {}
 
   Finding take(const Step& step) {
     if (step.kind == Step::Kind::connected) {
@@ -40,7 +43,9 @@ class WatchChecker {
     advance_to(step.zxid);
     if (step.kind == Step::Kind::event) return take_event(step);
     if (!required_.empty()) return lost(required_.front(), step);
-    const auto is_same = [&](const Step* set) { return set->watch == step.watch && set->path == step.path; };
+    const auto is_same = [&](const Step* set) {
+      return set->watch == step.watch && set->path == step.path;
+    };
     if (step.watch != Watch::none && std::ranges::none_of(held_, is_same)) {
       held_.push_back(&step);
       armed_.push_back(&step);
@@ -54,13 +59,17 @@ class WatchChecker {
     const Event* event;
   };
 
-  static void remove_fired(std::vector<const Step*>& watches, EventType type, const std::string& path) {
-    std::erase_if(watches, [&](const Step* set) { return fires_once(set->watch) && fires(*set, type, path); });
+  static void remove_fired(std::vector<const Step*>& watches, EventType type,
+                           const std::string& path) {
+    std::erase_if(watches, [&](const Step* set) {
+      return fires_once(set->watch) && fires(*set, type, path);
+    });
   }
 
   void advance_to(Zxid zxid) {
     for (const Event& event : timeline_.between(armed_.empty() ? zxid : reached_, zxid)) {
-      const auto watch = std::ranges::find_if(armed_, [&](const Step* set) { return fires(*set, event.type, event.path); });
+      const auto watch = std::ranges::find_if(
+          armed_, [&](const Step* set) { return fires(*set, event.type, event.path); });
       if (watch == armed_.end()) continue;
       if (event.is_public) required_.push_back({*watch, &event});
       remove_fired(armed_, event.type, event.path);
@@ -72,11 +81,14 @@ class WatchChecker {
     const auto is_it = [&](const Event& event) {
       return event.zxid == step.zxid && event.type == step.event && event.path == step.path;
     };
-    if (std::ranges::none_of(required_, [&](const RequiredEvent& required) { return is_it(*required.event); })) {
+    if (std::ranges::none_of(
+            required_, [&](const RequiredEvent& required) { return is_it(*required.event); })) {
       const std::vector<Event>& events = timeline_.of(step.path);
       const auto cause = std::ranges::find_if(events, is_it);
-      if (cause == events.end()) return unwanted(anomaly::event_invented, step, "although no such change has happened");
-      if (!cause->is_public) return unwanted(anomaly::event_without_right, step, "although it may not read that znode");
+      if (cause == events.end())
+        return unwanted(anomaly::event_invented, step, "although no such change has happened");
+      if (!cause->is_public)
+        return unwanted(anomaly::event_without_right, step, "although it may not read that znode");
       return unwanted(anomaly::event_invented, step, "although it had no watch for it");
     }
     if (!is_it(*required_.front().event)) return lost(required_.front(), step);
@@ -88,20 +100,23 @@ class WatchChecker {
   /// Returns the first change that fires the watch after the watch was set.
   const Event* first_trigger(const Step& set) const {
     const std::vector<Event>& events = timeline_.of(set.path);
-    const auto found = std::find_if(std::ranges::upper_bound(events, set.zxid, {}, &Event::zxid), events.end(),
-                                    [&](const Event& event) { return fires(set, event.type, event.path); });
+    const auto found =
+        std::find_if(std::ranges::upper_bound(events, set.zxid, {}, &Event::zxid), events.end(),
+                     [&](const Event& event) { return fires(set, event.type, event.path); });
     return found == events.end() ? nullptr : &*found;
   }
 
   // A deletion is reported once for the data watch and once for the child watch.
   Finding take_missed_event(const Step& step) {
     const auto has_cause = [&](const Step* set) {
-      return fires_once(set->watch) && fires(*set, step.event, step.path) && first_trigger(*set) != nullptr;
+      return fires_once(set->watch) && fires(*set, step.event, step.path) &&
+             first_trigger(*set) != nullptr;
     };
     if (caught_up_on_ != connection_) to_catch_up_ = held_;
     caught_up_on_ = connection_;
     const auto watch = std::ranges::find_if(to_catch_up_, has_cause);
-    if (watch == to_catch_up_.end()) return unwanted(anomaly::event_invented, step, "although its watches had missed nothing");
+    if (watch == to_catch_up_.end())
+      return unwanted(anomaly::event_invented, step, "although its watches had missed nothing");
     to_catch_up_.erase(watch);
     remove_fired(held_, step.event, step.path);
     return std::nullopt;
@@ -110,8 +125,10 @@ class WatchChecker {
   Finding take_restoration(const Step& step) {
     for (const Step* set : held_) {
       const Event* const trigger = fires_once(set->watch) ? first_trigger(*set) : nullptr;
-      const bool is_gone_again = set->watch == Watch::exists && !timeline_.mzxid_at(set->path, step.zxid);
-      if (trigger != nullptr && trigger->zxid <= step.zxid && !is_gone_again) return lost({set, trigger}, step);
+      const bool is_gone_again =
+          set->watch == Watch::exists && !timeline_.mzxid_at(set->path, step.zxid);
+      if (trigger != nullptr && trigger->zxid <= step.zxid && !is_gone_again)
+        return lost({set, trigger}, step);
     }
     armed_ = held_;
     reached_ = step.zxid;
@@ -121,21 +138,25 @@ class WatchChecker {
   Finding lost(const RequiredEvent& required, const Step& later) const {
     return finding_of(
         anomaly::event_lost, session_, required.event->path, {required.watch, &later},
-        fmt::format("{} has seen zxid {} without the event {} of zxid {}, for which it had set a watch", session_.client,
-                    hex(later.zxid), event_text(required.event->type, required.event->path), hex(required.event->zxid)));
+        fmt::format(
+            "{} has seen zxid {} without the event {} of zxid {}, for which it had set a watch",
+            session_.client, hex(later.zxid),
+            event_text(required.event->type, required.event->path), hex(required.event->zxid)));
   }
 
   Finding unwanted(std::string_view anomaly, const Step& event, std::string_view why) const {
     return finding_of(anomaly, session_, event.path, {&event},
-                      fmt::format("{} got the event {}, {}", session_.client, event_text(event.event, event.path), why));
+                      fmt::format("{} got the event {}, {}", session_.client,
+                                  event_text(event.event, event.path), why));
   }
 
   const SessionHistory& session_;
   const Timeline& timeline_;
   // Each watch is identified by the response that set it.
-  std::vector<const Step*> held_;  // The watches whose events the client has not received yet.
+  std::vector<const Step*> held_;   // The watches whose events the client has not received yet.
   std::vector<const Step*> armed_;  // The watches that are set on the server at `reached_`.
-  std::vector<const Step*> to_catch_up_;  // The watches that the client has sent in setWatches and that have not fired.
+  // The watches that the client has sent in setWatches and that have not fired.
+  std::vector<const Step*> to_catch_up_;
   const Step* connection_ = nullptr;
   const Step* caught_up_on_ = nullptr;  // The connection to which `to_catch_up_` belongs.
   Zxid reached_ = 0;
@@ -144,7 +165,8 @@ class WatchChecker {
 
 }  // namespace
 
-std::optional<checkers::Finding> check_watches(const SessionHistory& session, const Timeline& timeline) {
+std::optional<checkers::Finding> check_watches(const SessionHistory& session,
+                                               const Timeline& timeline) {
   WatchChecker checker(session, timeline);
   for (const Step& step : session.steps) {
     if (Finding finding = checker.take(step)) return finding;

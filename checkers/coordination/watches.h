@@ -2,8 +2,9 @@
 // the session's watches with the committed changes, up to the zxid of each message that the client
 // received. It compares the result with the client's events.
 //
-// While a client has no connection ZooKeeper promises less. A watch that fires once catches up when it is restored, unless its
-// znode was created and deleted again meanwhile. A persistent watch misses what happened.
+// While a client has no connection ZooKeeper promises less. A watch that fires once catches up when
+// it is restored, unless its znode was created and deleted again meanwhile. A persistent watch
+// misses what happened.
 #pragma once
 
 #include <optional>
@@ -14,6 +15,7 @@ namespace faultline::coordination {
 
 /// Returns a finding for the session's first event that is lost, late or invented, or that the
 /// session may not see.
-std::optional<checkers::Finding> check_watches(const SessionHistory& session, const Timeline& timeline);
+std::optional<checkers::Finding> check_watches(const SessionHistory& session,
+                                               const Timeline& timeline);
 
 }  // namespace faultline::coordination

@@ -21,27 +21,34 @@ Result<> feed_lines(std::string_view json_lines, Converter& converter) {
   return {};
 }
 
-Result<checkers::Verdict> check_by_model(Model model, std::string_view json_lines, std::span<const std::string> tolerated) {
+Result<checkers::Verdict> check_by_model(Model model, std::string_view json_lines,
+                                         std::span<const std::string> tolerated) {
   OperationConverter converter(model);
   TRY(feed_lines(json_lines, converter));
   const ReadOperations read = std::move(converter).take();
-  const bool allowed = std::ranges::find(tolerated, checkers::anomaly::not_linearizable) != tolerated.end();
+  const bool allowed =
+      std::ranges::find(tolerated, checkers::anomaly::not_linearizable) != tolerated.end();
   checkers::Verdict verdict = to_verdict(check(read, {}), allowed);
   verdict.vacuity = read.vacuity;
-  if (verdict.outcome == checkers::Verdict::Outcome::valid && (read.vacuity.ok == 0 || !unread_sets(read).empty())) {
+  if (verdict.outcome == checkers::Verdict::Outcome::valid &&
+      (read.vacuity.ok == 0 || !unread_sets(read).empty())) {
     verdict.outcome = checkers::Verdict::Outcome::unknown;
-    verdict.reason = read.vacuity.ok == 0 ? "no operation succeeded, so the history proves nothing"
-                                          : "no read has looked at a set since elements were added to it";
+    verdict.reason = read.vacuity.ok == 0
+                         ? "no operation succeeded, so the history proves nothing"
+                         : "no read has looked at a set since elements were added to it";
   }
   return verdict;
 }
 
 }  // namespace
 
-Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated) {
+Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines,
+                                     std::span<const std::string> tolerated) {
   Workload workload = TRY(workload_of_model(name));
-  if (workload == jepsen_set && is_linearizable_set(guess_workload(Format::json, json_lines, true))) workload = linearizable_set;
-  if (workload.kind == WorkloadKind::model) return check_by_model(workload.model, json_lines, tolerated);
+  if (workload == jepsen_set && is_linearizable_set(guess_workload(Format::json, json_lines, true)))
+    workload = linearizable_set;
+  if (workload.kind == WorkloadKind::model)
+    return check_by_model(workload.model, json_lines, tolerated);
   MessagingConverter converter(workload.checker);
   TRY(feed_lines(json_lines, converter));
   return messaging::check(workload.checker, std::move(converter).take(), tolerated).verdict;
@@ -49,8 +56,10 @@ Result<checkers::Verdict> check_text(std::string_view name, std::string_view jso
 
 std::vector<std::string_view> checker_names() {
   std::vector<std::string_view> names;
-  for (const messaging::Checker checker : messaging::all_checkers()) names.push_back(to_string(checker));
-  for (const Model model : all_models()) names.push_back(model == Model::set ? "linearizable-set" : to_string(model));
+  for (const messaging::Checker checker : messaging::all_checkers())
+    names.push_back(to_string(checker));
+  for (const Model model : all_models())
+    names.push_back(model == Model::set ? "linearizable-set" : to_string(model));
   return names;
 }
 

@@ -17,8 +17,10 @@ namespace faultline::formats {
 /// history that proves nothing, such as an empty history, is `unknown`. A name in `tolerated` that
 /// is not an anomaly of this checker has no effect.
 ///
-/// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what was expected".
-Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines, std::span<const std::string> tolerated);
+/// Errors: invalid_argument if there is no such checker; malformed, as "history:LINE:COLUMN: what
+/// was expected".
+Result<checkers::Verdict> check_text(std::string_view name, std::string_view json_lines,
+                                     std::span<const std::string> tolerated);
 
 /// Returns the names that check_text() and `--model` accept, without their synonyms.
 std::vector<std::string_view> checker_names();

@@ -20,8 +20,9 @@ struct Event {
   EventType type = EventType::invoke;
   bool client = true;  // This is false for the nemesis and other processes that are not clients.
   std::optional<std::int32_t> process;  // The client's process, if the file states it.
-  std::optional<std::int64_t> index;  // The index that the file states. Indexes ascend, but may have gaps.
-  std::optional<std::int64_t> time;     // nanoseconds
+  /// The index that the file states. Indexes ascend, but may have gaps.
+  std::optional<std::int64_t> index;
+  std::optional<std::int64_t> time;  // nanoseconds
   std::string_view f;  // The function name, which is empty if the file does not state it.
   Value key;  // The key is nil unless the format names the object separately from the value.
   Value value;

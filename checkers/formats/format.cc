@@ -10,7 +10,8 @@ namespace faultline::formats {
 
 namespace {
 
-constexpr std::array formats{Format::jsonl, Format::json, Format::edn, Format::jepsen_log, Format::porcupine, Format::sessions};
+constexpr std::array formats{Format::jsonl,      Format::json,      Format::edn,
+                             Format::jepsen_log, Format::porcupine, Format::sessions};
 
 // The first object determines the format.
 std::optional<Format> detect_json(const Value& first) {
@@ -29,7 +30,8 @@ std::optional<Value> first_value(std::string_view text, Notation notation, Arena
   for (int step = 0; step < 2; ++step) {
     parser.start(text, true, origin);
     if (parser.skip() != FormParser::Status::done || parser.at_end()) return std::nullopt;
-    const bool bracket = parser.peek() == '[' || (parser.peek() == '(' && notation == Notation::edn);
+    const bool bracket =
+        parser.peek() == '[' || (parser.peek() == '(' && notation == Notation::edn);
     if (step == 0 && bracket) parser.advance();
     origin = parser.position();
   }
@@ -66,7 +68,8 @@ std::string_view to_string(Format format) {
 std::span<const Format> all_formats() { return formats; }
 
 std::optional<Format> parse_format(std::string_view name) {
-  const auto found = std::ranges::find_if(formats, [&](Format format) { return to_string(format) == name; });
+  const auto found =
+      std::ranges::find_if(formats, [&](Format format) { return to_string(format) == name; });
   return found == formats.end() ? std::nullopt : std::optional(*found);
 }
 
@@ -91,7 +94,8 @@ std::optional<Format> detect_format(std::string_view beginning) {
 Result<> load_sample(TextInput& input) {
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
   while (!input.complete() && input.window().size() < sample_bytes) TRY(input.grow());
-  if (input.consumed() == 0 && input.window().starts_with(byte_order_mark)) input.consume(byte_order_mark.size());
+  if (input.consumed() == 0 && input.window().starts_with(byte_order_mark))
+    input.consume(byte_order_mark.size());
   return {};
 }
 

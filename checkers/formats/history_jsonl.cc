@@ -37,8 +37,9 @@ class Writer {
   }
 
   void run() && {
-    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]{}{}}})", fmt::join(partitions_, ","),
-         names("clients", history_.names.processes), names("senders", history_.names.senders));
+    line(R"({{"format":"faultline-history","version":1,"partitions":[{}]{}{}}})",
+         fmt::join(partitions_, ","), names("clients", history_.names.processes),
+         names("senders", history_.names.senders));
     for (const checkers::FaultInterval& fault : history_.faults) write_fault(fault);
     const std::vector<EventRef> events = events_in_order(history_);
     for (std::uint32_t index = 0; index < events.size(); ++index) write_event(index, events[index]);
@@ -71,13 +72,16 @@ class Writer {
   static std::string names(std::string_view key, const Names& names) {
     if (names.empty()) return {};
     std::string pairs;
-    for (const auto& [number, name] : names) pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", number, quoted(name));
+    for (const auto& [number, name] : names)
+      pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", number, quoted(name));
     return fmt::format(R"(,"{}":[{}])", key, pairs);
   }
 
   void write_fault(const checkers::FaultInterval& fault) {
-    line(R"({{"time":{},"process":"nemesis","type":"info","f":{},"value":{{"target":{},"end":{}}}}})",
-         fault.begin.time_since_epoch().count(), quoted(fault.name), quoted(fault.target), fault.end.time_since_epoch().count());
+    line(
+        R"({{"time":{},"process":"nemesis","type":"info","f":{},"value":{{"target":{},"end":{}}}}})",
+        fault.begin.time_since_epoch().count(), quoted(fault.name), quoted(fault.target),
+        fault.end.time_since_epoch().count());
   }
 
   void write_event(std::uint32_t index, EventRef event) {
@@ -106,29 +110,37 @@ class Writer {
   void write_invocation(const LogOperation& operation) {
     switch (operation.kind) {
       case OperationKind::send:
-      case OperationKind::txn: write_records(R"(,"value":[)", history_.sent_range(operation), {.offsets = false}); break;
+      case OperationKind::txn:
+        write_records(R"(,"value":[)", history_.sent_range(operation), {.offsets = false});
+        break;
       case OperationKind::poll:
       case OperationKind::rebalance:
       case OperationKind::offset_fetch: break;
       default: write_records(R"(,"value":[)", all(operation), {.values = false}); break;
     }
-    if (operation.acks != checkers::Acks::all) field(R"(,"acks":)", static_cast<std::int64_t>(operation.acks));
+    if (operation.acks != checkers::Acks::all)
+      field(R"(,"acks":)", static_cast<std::int64_t>(operation.acks));
     if (operation.final_read) part(R"(,"final":true)");
     if (operation.read_committed) part(R"(,"read_committed":true)");
-    if (operation.kind != OperationKind::rebalance || operation.completion_index == no_event) write_group(operation);
+    if (operation.kind != OperationKind::rebalance || operation.completion_index == no_event)
+      write_group(operation);
     if (operation.completion_index == no_event) write_decided(operation);
   }
 
   void write_completion(const LogOperation& operation) {
     switch (operation.kind) {
-      case OperationKind::send: write_records(R"(,"value":[)", all(operation), {.attributes = false}); break;
+      case OperationKind::send:
+        write_records(R"(,"value":[)", all(operation), {.attributes = false});
+        break;
       case OperationKind::poll: write_records(R"(,"value":[)", all(operation), {}); break;
       case OperationKind::txn:
         write_records(R"(,"value":[)", history_.sent_range(operation), {.attributes = false});
         write_records(R"(,"polled":[)", history_.polled_range(operation), {});
         break;
       case OperationKind::rebalance:
-      case OperationKind::offset_fetch: write_records(R"(,"value":[)", all(operation), {.values = false}); break;
+      case OperationKind::offset_fetch:
+        write_records(R"(,"value":[)", all(operation), {.values = false});
+        break;
       default: break;
     }
 
@@ -200,7 +212,8 @@ class Writer {
     if (row.sequence >= 0) field(R"(,"sequence":)", row.sequence);
     if (row.tombstone) part(R"(,"tombstone":true)");
     if (row.bytes > 0) field(R"(,"bytes":)", row.bytes);
-    if (row.timestamp != RecordAttributes::no_time) field(R"(,"timestamp":)", row.timestamp.time_since_epoch().count());
+    if (row.timestamp != RecordAttributes::no_time)
+      field(R"(,"timestamp":)", row.timestamp.time_since_epoch().count());
     text_.insert(opening + (text_.size() > opening ? 1 : 0), text_.size() > opening ? "{" : ",{");
     part("}");
   }

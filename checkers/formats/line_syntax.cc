@@ -35,7 +35,8 @@ bool is_blank(char c) { return blanks.find(c) != std::string_view::npos; }
 
 // Returns whether an event type such as ":invoke" appears as a whole word at index `at`.
 bool type_at(std::string_view line, std::size_t at) {
-  for (const EventType type : {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
+  for (const EventType type :
+       {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
     const std::string_view name = to_string(type);
     if (line.substr(at + 1, name.size()) != name) continue;
     const std::size_t end = at + 1 + name.size();
@@ -45,7 +46,8 @@ bool type_at(std::string_view line, std::size_t at) {
 }
 
 bool is_process(std::string_view word) {
-  if (word.starts_with(':')) return word.size() > 1 && word != ":type";  // The word ":type" indicates an EDN event and not a process.
+  // The word ":type" indicates an EDN event and not a process.
+  if (word.starts_with(':')) return word.size() > 1 && word != ":type";
   if (word.starts_with('-')) word.remove_prefix(1);
   return !word.empty() && word.find_first_not_of("0123456789") == std::string_view::npos;
 }
@@ -83,7 +85,8 @@ std::optional<SessionOperation> parse_session_line(std::string_view line) {
 }
 
 std::optional<std::size_t> jepsen_event_at(std::string_view line) {
-  for (std::size_t colon = line.find(':'); colon != std::string_view::npos; colon = line.find(':', colon + 1)) {
+  for (std::size_t colon = line.find(':'); colon != std::string_view::npos;
+       colon = line.find(':', colon + 1)) {
     if (colon < 2 || !is_blank(line[colon - 1]) || !type_at(line, colon)) continue;
     const std::size_t last = line.find_last_not_of(blanks, colon - 1);
     if (last == std::string_view::npos) continue;

@@ -51,7 +51,9 @@ class MergedReader final : public EventReader {
     Event head;
     bool live = false;
     std::int64_t last_time = std::numeric_limits<std::int64_t>::min();
-    std::vector<std::uint32_t> events_until;  // The merged event count at each client event of this file. It is used to translate the "decided" field.
+    // The merged event count at each client event of this file. It is used to translate the
+    // "decided" field.
+    std::vector<std::uint32_t> events_until;
   };
 
   Result<> advance(Source& source) {
@@ -60,7 +62,8 @@ class MergedReader final : public EventReader {
     const Event& head = source.head;
     const EventReader& reader = *source.from.reader;
     if (!reader.has_realtime() || !head.time)
-      return reader.error("to be merged, each event needs its \"time\", by a clock common to all files");
+      return reader.error(
+          "to be merged, each event needs its \"time\", by a clock common to all files");
     if (!head.client) return {};
     if (!head.process) return reader.error("to be merged, each event needs its \"process\"");
     if (*head.time < source.last_time)
@@ -68,18 +71,22 @@ class MergedReader final : public EventReader {
     source.last_time = *head.time;
     const auto [owner, is_new] = owners_.emplace(*head.process, &source);
     if (is_new || owner->second == &source) return {};
-    return reader.error(head.fields.find("process"),
-                        fmt::format("process {} is in {} as well; give the clients of all files different numbers", *head.process,
-                                    owner->second->from.name));
+    return reader.error(
+        head.fields.find("process"),
+        fmt::format("process {} is in {} as well; give the clients of all files different numbers",
+                    *head.process, owner->second->from.name));
   }
 
   // Our own format lists its faults first, whatever their times.
-  bool comes_at_once(const Source& source) const { return !source.head.client && !header_.is_nil(); }
+  bool comes_at_once(const Source& source) const {
+    return !source.head.client && !header_.is_nil();
+  }
 
   std::optional<std::size_t> first() const {
     std::optional<std::size_t> best;
     const auto rank = [&](const Source& source) {
-      return std::tuple(!comes_at_once(source), *source.head.time, source.head.type != EventType::invoke);
+      return std::tuple(!comes_at_once(source), *source.head.time,
+                        source.head.type != EventType::invoke);
     };
     for (std::size_t i = 0; i < sources_.size(); ++i) {
       if (sources_[i].live && (!best || rank(sources_[i]) < rank(sources_[*best]))) best = i;
@@ -98,10 +105,10 @@ class MergedReader final : public EventReader {
       if (other == &source) continue;
       return source.from.reader->error(
           source.head.fields.find("time"),
-          fmt::format(
-              "at this time an operation of {} ended, and one of this file began after another event: their order is unknown"
-              "; record times with a finer clock",
-              other->from.name));
+          fmt::format("at this time an operation of {} ended, and one of this file began after "
+                      "another event: their order is unknown"
+                      "; record times with a finer clock",
+                      other->from.name));
     }
     return {};
   }
@@ -116,7 +123,9 @@ class MergedReader final : public EventReader {
 
     arena_.clear();
     const auto files = static_cast<std::int64_t>(sources_.size());
-    if (number.is_integer() && (number.integer() < 0 || number.integer() > std::numeric_limits<std::int64_t>::max() / files - 1))
+    if (number.is_integer() &&
+        (number.integer() < 0 ||
+         number.integer() > std::numeric_limits<std::int64_t>::max() / files - 1))
       return error(number, "to be merged, operation numbers must not be negative or too large");
 
     std::vector<Value> entries(event.fields.items().begin(), event.fields.items().end());
@@ -124,8 +133,10 @@ class MergedReader final : public EventReader {
       Value& value = entries[i + 1];
       if (!value.is_integer()) continue;
       if (entries[i].text() == "op")
-        value = Value::integer(value.integer() * files + static_cast<std::int64_t>(current_)).at(value.position());
-      if (entries[i].text() == "decided") value = Value::integer(merged_count(value.integer(), source)).at(value.position());
+        value = Value::integer(value.integer() * files + static_cast<std::int64_t>(current_))
+                    .at(value.position());
+      if (entries[i].text() == "decided")
+        value = Value::integer(merged_count(value.integer(), source)).at(value.position());
     }
     event.fields = Value::items(arena_.copy(entries), Kind::map).at(event.fields.position());
     return {};
@@ -141,7 +152,8 @@ class MergedReader final : public EventReader {
     for (const Source& source : sources_) {
       const Value stated = source.from.reader->initial();
       if (initial_.is_nil()) initial_ = stated;
-      if (!stated.is_nil() && stated != initial_) return source.from.reader->error("an earlier file states other initial values");
+      if (!stated.is_nil() && stated != initial_)
+        return source.from.reader->error("an earlier file states other initial values");
     }
     return {};
   }
@@ -155,7 +167,8 @@ class MergedReader final : public EventReader {
       current_ = i;
       const Value model = sources_.front().from.reader->header().find("model");
       if (!(header.find("model") == model))
-        return error(Value(), fmt::format("the model in its header differs from that of {}", sources_.front().from.name));
+        return error(Value(), fmt::format("the model in its header differs from that of {}",
+                                          sources_.front().from.name));
       for (const Value& name : header.find("partitions").items()) partitions.push_back(name);
     }
     std::vector<Value> entries{Value::text("partitions"), Value::items(kept_.copy(partitions))};
@@ -170,9 +183,10 @@ class MergedReader final : public EventReader {
   bool begun_ = false;
   Value header_;
   Value initial_;
-  Arena kept_;  // The storage for the header.
+  Arena kept_;   // The storage for the header.
   Arena arena_;  // The storage for the last event that was read.
-  std::unordered_map<std::int32_t, const Source*> owners_;  // The source to which each process belongs.
+  // The source to which each process belongs.
+  std::unordered_map<std::int32_t, const Source*> owners_;
   std::int64_t now_ = std::numeric_limits<std::int64_t>::min();
   std::vector<const Source*> returned_;  // The sources with an operation that ended at `now_`.
   std::uint32_t count_ = 0;

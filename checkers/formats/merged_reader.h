@@ -21,8 +21,8 @@ struct NamedReader {
 };
 
 /// Requires: all readers are of one format.
-/// Errors of the reader: an event without a time or without a process, times that go back within a file, clocks or processes that
-/// collide; headers that state different models.
+/// Errors of the reader: an event without a time or without a process, times that go back within a
+/// file, clocks or processes that collide; headers that state different models.
 std::unique_ptr<EventReader> make_merged_reader(std::vector<NamedReader> readers);
 
 }  // namespace faultline::formats

@@ -16,7 +16,9 @@ namespace faultline::formats {
 
 struct TextHash {
   using is_transparent = void;
-  std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>{}(text); }
+  std::size_t operator()(std::string_view text) const {
+    return std::hash<std::string_view>{}(text);
+  }
 };
 
 /// Returns a name as people write it, such as 17, abc or [1 2]. Both the string "abc" and the
@@ -30,7 +32,8 @@ class NameTable {
  public:
   std::uint32_t number(std::string_view name) {
     const std::size_t hash = TextHash()(name);
-    const std::uint32_t known = index_.find(hash, [&](std::uint32_t row) { return hashes_[row] == hash && names_[row] == name; });
+    const std::uint32_t known = index_.find(
+        hash, [&](std::uint32_t row) { return hashes_[row] == hash && names_[row] == name; });
     if (known != checkers::no_row) return known;
     const auto number = static_cast<std::uint32_t>(names_.size());
     index_.insert(hash, number, [&](std::uint32_t row) { return hashes_[row]; });
@@ -46,7 +49,8 @@ class NameTable {
   std::vector<std::string> names_;
 };
 
-/// Values as 64-bit numbers: an integer is itself; anything else gets a number so far below zero that no test uses it.
+/// Values as 64-bit numbers: an integer is itself; anything else gets a number so far below zero
+/// that no test uses it.
 class ValueNumbers {
  public:
   std::int64_t number(const Value& value) {
@@ -57,7 +61,8 @@ class ValueNumbers {
   const std::vector<std::string>& texts() const { return texts_.names(); }
 
  private:
-  static constexpr std::int64_t first_free = checkers::first_text_value + std::numeric_limits<std::uint32_t>::max();
+  static constexpr std::int64_t first_free =
+      checkers::first_text_value + std::numeric_limits<std::uint32_t>::max();
 
   NameTable texts_;
 };

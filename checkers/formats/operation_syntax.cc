@@ -8,7 +8,8 @@
 
 namespace faultline::formats {
 
-using namespace linearizability;  // NOLINT(google-build-using-namespace): its inputs and outputs are all this file is about
+using namespace linearizability;  // NOLINT(google-build-using-namespace): its inputs and outputs
+                                  // are all this file is about
 using faultline::Result;
 using Key = linearizability::Key;
 using formats::Value;
@@ -23,16 +24,19 @@ struct Function {
 };
 
 template <class Kind, std::size_t size>
-faultline::Result<Kind> kind_of(const Event& event, const SyntaxContext& context, std::string_view model,
+faultline::Result<Kind> kind_of(const Event& event, const SyntaxContext& context,
+                                std::string_view model,
                                 const std::array<Function<Kind>, size>& functions) {
   for (const Function<Kind>& function : functions) {
     if (function.name == event.f) return function.kind;
   }
   std::string names;
-  for (const Function<Kind>& function : functions) names += fmt::format("{}{}", names.empty() ? "" : ", ", function.name);
+  for (const Function<Kind>& function : functions)
+    names += fmt::format("{}{}", names.empty() ? "" : ", ", function.name);
   return context.reader.error(
       event.fields.find("f"),
-      fmt::format("\"{}\" is not an operation of a {}: it has {}. For another model give --model", event.f, model, names));
+      fmt::format("\"{}\" is not an operation of a {}: it has {}. For another model give --model",
+                  event.f, model, names));
 }
 
 linearizability::Key number_of(const Value& key, const SyntaxContext& context) {
@@ -43,7 +47,9 @@ linearizability::Value content(const Value& value, const SyntaxContext& context)
   return value.is_nil() ? nil : context.values.number(value);
 }
 
-std::string kv_text(const Value& value) { return value.is_nil() ? std::string() : plain_text(value); }
+std::string kv_text(const Value& value) {
+  return value.is_nil() ? std::string() : plain_text(value);
+}
 
 bool is_pair(const Value& value) { return value.is_sequence() && value.items().size() == 2; }
 
@@ -62,8 +68,8 @@ Target target_of(const Event& event, bool value_is_pair) {
   return {parts[0], parts[1], true};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, RegisterInput& input, bool& keyed,
-                               bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
+                               RegisterInput& input, bool& keyed, bool& writes) {
   using K = RegisterInput::Kind;
   static constexpr std::array functions{Function<K>{K::read, "read"},
                                         Function<K>{K::write, "write"},
@@ -84,25 +90,29 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
 
   if (input.kind == K::write) input.value = content(target.value, context);
   if (input.kind != K::cas) return {};
-  if (!is_pair(target.value)) return context.reader.error(target.value, "the value of a cas is a pair: [expected new]");
+  if (!is_pair(target.value))
+    return context.reader.error(target.value, "the value of a cas is a pair: [expected new]");
   input.expected = content(target.value.items()[0], context);
   input.value = content(target.value.items()[1], context);
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& /*event*/, const SyntaxContext& context,
-                                const RegisterInput& input, RegisterOutput& output) {
+faultline::Result<> read_output(const Value& value, const Event& /*event*/,
+                                const SyntaxContext& context, const RegisterInput& input,
+                                RegisterOutput& output) {
   if (input.kind == RegisterInput::Kind::read) output.value = content(value, context);
-  if (input.kind == RegisterInput::Kind::cas) output.succeeded = value.kind() != Kind::boolean || value.is_true();
+  if (input.kind == RegisterInput::Kind::cas)
+    output.succeeded = value.kind() != Kind::boolean || value.is_true();
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, MultiRegisterInput& input, bool& keyed,
-                               bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
+                               MultiRegisterInput& input, bool& keyed, bool& writes) {
   keyed = false;
   writes = false;
   if (!event.value.is_sequence())
-    return context.reader.error(event.value, "the value must be a vector of [:read key value] and [:write key value]");
+    return context.reader.error(
+        event.value, "the value must be a vector of [:read key value] and [:write key value]");
   for (const Value& item : event.value.items()) {
     const std::span<const Value> parts = item.items();
     const std::string_view name = parts.empty() ? std::string_view() : parts[0].text();
@@ -112,35 +122,45 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
     if (!item.is_sequence() || !is_access) {
       return context.reader.error(item, "expected [:read key value] or [:write key value]");
     }
-    input.accesses.push_back({write, number_of(parts[1], context), write ? content(parts[2], context) : nil});
+    input.accesses.push_back(
+        {write, number_of(parts[1], context), write ? content(parts[2], context) : nil});
     writes = writes || write;
   }
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                                const MultiRegisterInput& input, MultiRegisterOutput& output) {
+faultline::Result<> read_output(const Value& value, const Event& event,
+                                const SyntaxContext& context, const MultiRegisterInput& input,
+                                MultiRegisterOutput& output) {
   if (!value.is_sequence() || value.items().size() != input.accesses.size()) {
-    return context.reader.error(event.value, "the completion must repeat the operations of the invocation, with what was read");
+    return context.reader.error(
+        event.value,
+        "the completion must repeat the operations of the invocation, with what was read");
   }
   for (const Value& item : value.items()) {
-    if (item.items().size() != 3) return context.reader.error(item, "expected [:read key value] or [:write key value]");
+    if (item.items().size() != 3)
+      return context.reader.error(item, "expected [:read key value] or [:write key value]");
     const std::span<const Value> parts = item.items();
     const bool write = parts[0].text() == "w" || parts[0].text() == "write";
     const linearizability::Value told = content(parts[2], context);
-    const MultiRegisterInput::Access repeated{write, number_of(parts[1], context), write ? told : nil};
+    const MultiRegisterInput::Access repeated{write, number_of(parts[1], context),
+                                              write ? told : nil};
     if (repeated != input.accesses[output.values.size()])
-      return context.reader.error(item, "the completion must repeat the operations of the invocation, and this one differs");
+      return context.reader.error(
+          item,
+          "the completion must repeat the operations of the invocation, and this one differs");
     output.values.push_back(told);
   }
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, KvInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, KvInput& input,
+                               bool& keyed, bool& writes) {
   using K = KvInput::Kind;
   static constexpr std::array functions{
-      Function<K>{K::get, "get"},   Function<K>{K::put, "put"}, Function<K>{K::append, "append"}, Function<K>{K::get, "read"},
-      Function<K>{K::put, "write"}, Function<K>{K::get, "r"},   Function<K>{K::put, "w"},         Function<K>{K::put, "set"}};
+      Function<K>{K::get, "get"},  Function<K>{K::put, "put"},   Function<K>{K::append, "append"},
+      Function<K>{K::get, "read"}, Function<K>{K::put, "write"}, Function<K>{K::get, "r"},
+      Function<K>{K::put, "w"},    Function<K>{K::put, "set"}};
   input.kind = TRY(kind_of(event, context, "kv", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -150,16 +170,19 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& /*event*/, const SyntaxContext& /*context*/,
-                                const KvInput& input, KvOutput& output) {
+faultline::Result<> read_output(const Value& value, const Event& /*event*/,
+                                const SyntaxContext& /*context*/, const KvInput& input,
+                                KvOutput& output) {
   if (input.kind == KvInput::Kind::get) output.value = kv_text(value);
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, MutexInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, MutexInput& input,
+                               bool& keyed, bool& writes) {
   using K = MutexInput::Kind;
-  static constexpr std::array functions{Function<K>{K::acquire, "acquire"}, Function<K>{K::release, "release"},
-                                        Function<K>{K::acquire, "lock"}, Function<K>{K::release, "unlock"}};
+  static constexpr std::array functions{
+      Function<K>{K::acquire, "acquire"}, Function<K>{K::release, "release"},
+      Function<K>{K::acquire, "lock"}, Function<K>{K::release, "unlock"}};
   input.kind = TRY(kind_of(event, context, "mutex", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -169,13 +192,15 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& /*event*/, const SyntaxContext& /*context*/,
-                                const MutexInput& /*input*/, MutexOutput& output) {
+faultline::Result<> read_output(const Value& value, const Event& /*event*/,
+                                const SyntaxContext& /*context*/, const MutexInput& /*input*/,
+                                MutexOutput& output) {
   output.granted = value.kind() != Kind::boolean || value.is_true();
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, SetInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, SetInput& input,
+                               bool& keyed, bool& writes) {
   using K = SetInput::Kind;
   static constexpr std::array functions{Function<K>{K::add, "add"},
                                         Function<K>{K::remove, "remove"},
@@ -194,7 +219,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const SetInput& input,
+faultline::Result<> read_output(const Value& value, const Event& event,
+                                const SyntaxContext& context, const SetInput& input,
                                 SetOutput& output) {
   using Reply = SetOutput::Reply;
   if (value.kind() == Kind::boolean) output.result = value.is_true() ? Reply::yes : Reply::no;
@@ -203,17 +229,19 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   }
   if (input.kind != SetInput::Kind::read) return {};
   if (!value.is_collection() && !value.is_nil())
-    return context.reader.error(event.value, "the completion of a read is a collection of elements");
+    return context.reader.error(event.value,
+                                "the completion of a read is a collection of elements");
   for (const Value& element : value.items()) output.elements.push_back(content(element, context));
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, QueueInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, QueueInput& input,
+                               bool& keyed, bool& writes) {
   using K = QueueInput::Kind;
-  static constexpr std::array functions{Function<K>{K::put, "enqueue"}, Function<K>{K::take, "dequeue"},
-                                        Function<K>{K::put, "push"},    Function<K>{K::take, "pop"},
-                                        Function<K>{K::put, "put"},     Function<K>{K::take, "take"},
-                                        Function<K>{K::put, "offer"},   Function<K>{K::take, "poll"}};
+  static constexpr std::array functions{
+      Function<K>{K::put, "enqueue"}, Function<K>{K::take, "dequeue"}, Function<K>{K::put, "push"},
+      Function<K>{K::take, "pop"},    Function<K>{K::put, "put"},      Function<K>{K::take, "take"},
+      Function<K>{K::put, "offer"},   Function<K>{K::take, "poll"}};
   input.kind = TRY(kind_of(event, context, "queue", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -223,16 +251,19 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& /*event*/, const SyntaxContext& context, const QueueInput& input,
+faultline::Result<> read_output(const Value& value, const Event& /*event*/,
+                                const SyntaxContext& context, const QueueInput& input,
                                 QueueOutput& output) {
   if (input.kind == QueueInput::Kind::take) output.value = content(value, context);
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, LogInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, LogInput& input,
+                               bool& keyed, bool& writes) {
   using K = LogInput::Kind;
-  static constexpr std::array functions{Function<K>{K::append, "append"}, Function<K>{K::read, "read"},
-                                        Function<K>{K::append, "send"}, Function<K>{K::read, "poll"}};
+  static constexpr std::array functions{
+      Function<K>{K::append, "append"}, Function<K>{K::read, "read"},
+      Function<K>{K::append, "send"}, Function<K>{K::read, "poll"}};
   input.kind = TRY(kind_of(event, context, "log", functions));
   const Target target = target_of(event, false);
   keyed = target.keyed;
@@ -246,7 +277,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const LogInput& input,
+faultline::Result<> read_output(const Value& value, const Event& event,
+                                const SyntaxContext& context, const LogInput& input,
                                 LogOutput& output) {
   if (input.kind == LogInput::Kind::append) {
     // The output is [offset value], or only the value if the offset was not reported.
@@ -260,12 +292,14 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   return {};
 }
 
-faultline::Result<> read_input(const Event& event, const SyntaxContext& context, ZnodeInput& input, bool& keyed, bool& writes) {
+faultline::Result<> read_input(const Event& event, const SyntaxContext& context, ZnodeInput& input,
+                               bool& keyed, bool& writes) {
   using K = ZnodeInput::Kind;
-  static constexpr std::array functions{Function<K>{K::create, "create"}, Function<K>{K::remove, "delete"},
-                                        Function<K>{K::set, "set"},       Function<K>{K::get, "get"},
-                                        Function<K>{K::exists, "exists"}, Function<K>{K::children, "children"},
-                                        Function<K>{K::remove, "remove"}, Function<K>{K::exists, "exists?"}};
+  static constexpr std::array functions{
+      Function<K>{K::create, "create"}, Function<K>{K::remove, "delete"},
+      Function<K>{K::set, "set"},       Function<K>{K::get, "get"},
+      Function<K>{K::exists, "exists"}, Function<K>{K::children, "children"},
+      Function<K>{K::remove, "remove"}, Function<K>{K::exists, "exists?"}};
 
   input.kind = TRY(kind_of(event, context, "znode tree", functions));
   keyed = false;
@@ -273,7 +307,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
 
   const Value& path = event.key.is_nil() ? event.value.find("path") : event.key;
   if (!path.text().starts_with('/'))
-    return context.reader.error(event.value, "expected {:path \"/a\", :data 1, :version 0, :sequential false}");
+    return context.reader.error(event.value,
+                                "expected {:path \"/a\", :data 1, :version 0, :sequential false}");
   input.path = path.text();
 
   input.data = content(event.value.is_map() ? event.value.find("data") : event.value, context);
@@ -284,11 +319,13 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   return {};
 }
 
-faultline::Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const ZnodeInput& input,
+faultline::Result<> read_output(const Value& value, const Event& event,
+                                const SyntaxContext& context, const ZnodeInput& input,
                                 ZnodeOutput& output) {
   using E = ZnodeOutput::Error;
-  static constexpr std::array errors{Function<E>{E::no_node, "no-node"}, Function<E>{E::node_exists, "node-exists"},
-                                     Function<E>{E::not_empty, "not-empty"}, Function<E>{E::bad_version, "bad-version"}};
+  static constexpr std::array errors{
+      Function<E>{E::no_node, "no-node"}, Function<E>{E::node_exists, "node-exists"},
+      Function<E>{E::not_empty, "not-empty"}, Function<E>{E::bad_version, "bad-version"}};
   for (const Function<E>& error : errors) {
     if (event.error.text() == error.name) output.error = error.kind;
   }
@@ -297,8 +334,10 @@ faultline::Result<> read_output(const Value& value, const Event& event, const Sy
   const Value version = value.find("version");
   if (version.is_integer() && version.integer() >= 0 && version.integer() < 1'000'000'000)
     output.version = static_cast<std::int32_t>(version.integer());
-  if (input.kind == ZnodeInput::Kind::get) output.data = content(value.is_map() ? value.find("data") : value, context);
-  if (input.kind == ZnodeInput::Kind::exists && value.kind() == Kind::boolean && !value.is_true()) output.error = E::no_node;
+  if (input.kind == ZnodeInput::Kind::get)
+    output.data = content(value.is_map() ? value.find("data") : value, context);
+  if (input.kind == ZnodeInput::Kind::exists && value.kind() == Kind::boolean && !value.is_true())
+    output.error = E::no_node;
 
   if (input.kind != ZnodeInput::Kind::children) return {};
   const Value names = value.is_map() ? value.find("names") : value;

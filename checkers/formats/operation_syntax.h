@@ -32,38 +32,44 @@ struct Target {
 Target target_of(const Event& event, bool value_is_pair);
 
 /// Reads the input that an invocation describes, and sets `keyed` and `writes`. Errors: malformed.
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::RegisterInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::MultiRegisterInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::KvInput& input, bool& keyed, bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::MutexInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::SetInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::QueueInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::LogInput& input, bool& keyed,
-                    bool& writes);
-Result<> read_input(const Event& event, const SyntaxContext& context, linearizability::ZnodeInput& input, bool& keyed,
-                    bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::RegisterInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::MultiRegisterInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::KvInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::MutexInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::SetInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::QueueInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::LogInput& input, bool& keyed, bool& writes);
+Result<> read_input(const Event& event, const SyntaxContext& context,
+                    linearizability::ZnodeInput& input, bool& keyed, bool& writes);
 
 /// Reads the output from the `value` of an ok completion. Errors: malformed.
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                     const linearizability::RegisterInput& input, linearizability::RegisterOutput& output);
+                     const linearizability::RegisterInput& input,
+                     linearizability::RegisterOutput& output);
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                     const linearizability::MultiRegisterInput& input, linearizability::MultiRegisterOutput& output);
-Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const linearizability::KvInput& input,
-                     linearizability::KvOutput& output);
+                     const linearizability::MultiRegisterInput& input,
+                     linearizability::MultiRegisterOutput& output);
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                     const linearizability::MutexInput& input, linearizability::MutexOutput& output);
-Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const linearizability::SetInput& input,
-                     linearizability::SetOutput& output);
+                     const linearizability::KvInput& input, linearizability::KvOutput& output);
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                     const linearizability::QueueInput& input, linearizability::QueueOutput& output);
-Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context, const linearizability::LogInput& input,
-                     linearizability::LogOutput& output);
+                     const linearizability::MutexInput& input,
+                     linearizability::MutexOutput& output);
 Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
-                     const linearizability::ZnodeInput& input, linearizability::ZnodeOutput& output);
+                     const linearizability::SetInput& input, linearizability::SetOutput& output);
+Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
+                     const linearizability::QueueInput& input,
+                     linearizability::QueueOutput& output);
+Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
+                     const linearizability::LogInput& input, linearizability::LogOutput& output);
+Result<> read_output(const Value& value, const Event& event, const SyntaxContext& context,
+                     const linearizability::ZnodeInput& input,
+                     linearizability::ZnodeOutput& output);
 
 }  // namespace faultline::formats

@@ -16,17 +16,23 @@ Request::Request(const Value& key, const Value* argument) : key_(plain_text(key)
 
 bool Request::only_acknowledges(const Value& result) const {
   if (result.is_name())
-    return argument_kind_ != ArgumentKind::name || result.text().empty() || result.text() == "ok" || result.text() == "OK";
-  return result.is_nil() || result.kind() == Kind::boolean || (result.is_map() && argument_kind_ != ArgumentKind::map);
+    return argument_kind_ != ArgumentKind::name || result.text().empty() || result.text() == "ok" ||
+           result.text() == "OK";
+  return result.is_nil() || result.kind() == Kind::boolean ||
+         (result.is_map() && argument_kind_ != ArgumentKind::map);
 }
 
-Result<> Request::check_result(const Value& key, const Value& result, const EventReader& reader) const {
+Result<> Request::check_result(const Value& key, const Value& result,
+                               const EventReader& reader) const {
   const auto differs = [&](std::string_view what, const std::string& asked, const Value& found) {
-    return reader.error(found, fmt::format("the completion must repeat the {} of the invocation: expected {}, found {}", what,
-                                           asked, plain_text(found)));
+    return reader.error(
+        found,
+        fmt::format("the completion must repeat the {} of the invocation: expected {}, found {}",
+                    what, asked, plain_text(found)));
   };
   if (!key.is_nil() && plain_text(key) != key_) return differs("key", key_, key);
-  if (argument_kind_ != ArgumentKind::none && !only_acknowledges(result) && plain_text(result) != argument_)
+  if (argument_kind_ != ArgumentKind::none && !only_acknowledges(result) &&
+      plain_text(result) != argument_)
     return differs("value", argument_, result);
   return {};
 }

@@ -1,4 +1,5 @@
-// Tally: how much a history has tested, counted while it is read. (A log checker measures this itself, on the whole history.)
+// Tally: how much a history has tested, counted while it is read. (A log checker measures this
+// itself, on the whole history.)
 //
 // For operations and transactions that are not on a log, a write counts as a send and a pure read
 // as a poll, with one record each.

@@ -1,4 +1,5 @@
-// UTF-8, as the Unicode standard defines it (table 3-7): what JSON texts are made of (RFC 8259, section 8.1).
+// UTF-8, as the Unicode standard defines it (table 3-7): what JSON texts are made of (RFC 8259,
+// section 8.1).
 #pragma once
 
 #include <cstddef>
@@ -6,7 +7,8 @@
 
 namespace faultline::formats {
 
-/// How many bytes the UTF-8 sequence at the beginning of `text` has; 0 if there is none. Requires: `text` is not empty.
+/// How many bytes the UTF-8 sequence at the beginning of `text` has; 0 if there is none. Requires:
+/// `text` is not empty.
 std::size_t utf8_length(std::string_view text);
 
 /// How many bytes at the beginning of `text` are UTF-8: `text.size()` if all are.

@@ -45,7 +45,9 @@ bool Value::operator==(const Value& other) const {
 void* Arena::allocate(std::size_t bytes) {
   bytes = (bytes + alignof(Value) - 1) / alignof(Value) * alignof(Value);
   if (blocks_.empty() || blocks_.back().size - used_ < bytes) {
-    const std::size_t grown = blocks_.empty() ? first_block_bytes : std::min(blocks_.back().size * 2, largest_block_bytes);
+    const std::size_t grown = blocks_.empty()
+                                  ? first_block_bytes
+                                  : std::min(blocks_.back().size * 2, largest_block_bytes);
     const std::size_t size = std::max(grown, bytes);
     blocks_.push_back({std::make_unique_for_overwrite<std::byte[]>(size), size});
     total_ += size;
@@ -72,7 +74,8 @@ std::span<const Value> Arena::copy(std::span<const Value> items) {
 
 // The recursion depth equals the nesting depth of the value, which the parsers limit.
 Value Arena::deep_copy(const Value& value) {
-  if (!value.text().empty()) return Value::text(copy(value.text()), value.kind()).at(value.position());
+  if (!value.text().empty())
+    return Value::text(copy(value.text()), value.kind()).at(value.position());
   if (value.items().empty()) return value;
   std::vector<Value> items;
   items.reserve(value.items().size());

@@ -22,16 +22,16 @@ enum class Kind : std::uint8_t {
   nil,  // nil, null
   boolean,
   integer,  // An integer that fits into 64 bits.
-  number,  // Any other number, kept as text: 1.5, 2/3, 10000000000000000000N.
+  number,   // Any other number, kept as text: 1.5, 2/3, 10000000000000000000N.
   text,
-  keyword,  // A keyword such as :ok, stored without the colon.
+  keyword,    // A keyword such as :ok, stored without the colon.
   symbol,     // foo/bar
   character,  // A character such as \a, stored as UTF-8.
-  vector,  // A vector such as [1 2], or a JSON array.
+  vector,     // A vector such as [1 2], or a JSON array.
   list,       // (1 2)
   set,        // #{1 2}
-  map,  // A map such as {:a 1}. Keys and values alternate.
-  tagged,  // A tagged value such as #inst "...". Its items are the tag symbol and the value.
+  map,        // A map such as {:a 1}. Keys and values alternate.
+  tagged,     // A tagged value such as #inst "...". Its items are the tag symbol and the value.
 };
 
 class Value {
@@ -42,26 +42,38 @@ class Value {
   Value() = default;
   static Value boolean(bool value) { return Value(value ? 1 : 0, Kind::boolean); }
   static Value integer(std::int64_t value) { return Value(value, Kind::integer); }
-  static Value text(std::string_view text, Kind kind = Kind::text) { return Value(text.data(), text.size(), kind); }
-  static Value keyword(std::string_view text) { return Value(text.data(), text.size(), Kind::keyword); }
-  static Value items(std::span<const Value> items, Kind kind = Kind::vector) { return Value(items.data(), items.size(), kind); }
+  static Value text(std::string_view text, Kind kind = Kind::text) {
+    return Value(text.data(), text.size(), kind);
+  }
+  static Value keyword(std::string_view text) {
+    return Value(text.data(), text.size(), Kind::keyword);
+  }
+  static Value items(std::span<const Value> items, Kind kind = Kind::vector) {
+    return Value(items.data(), items.size(), kind);
+  }
 
   Kind kind() const { return static_cast<Kind>(kind_and_size_ & 15u); }
   bool is_nil() const { return kind() == Kind::nil; }
   bool is_true() const { return kind() == Kind::boolean && integer_ != 0; }
   bool is_integer() const { return kind() == Kind::integer; }
   /// A name may be written as a string, a keyword or a symbol.
-  bool is_name() const { return kind() == Kind::text || kind() == Kind::keyword || kind() == Kind::symbol; }
+  bool is_name() const {
+    return kind() == Kind::text || kind() == Kind::keyword || kind() == Kind::symbol;
+  }
   bool is_sequence() const { return kind() == Kind::vector || kind() == Kind::list; }
   bool is_collection() const { return is_sequence() || kind() == Kind::set; }
   bool is_map() const { return kind() == Kind::map; }
 
   std::int64_t integer() const { return integer_; }
   /// Returns the text of a name, a number or a character. It is empty for other kinds.
-  std::string_view text() const { return has_text() ? std::string_view(text_, size()) : std::string_view(); }
+  std::string_view text() const {
+    return has_text() ? std::string_view(text_, size()) : std::string_view();
+  }
   /// Returns the items of a collection or a tagged value, and none for other kinds. A map's keys
   /// and values alternate.
-  std::span<const Value> items() const { return has_items() ? std::span(items_, size()) : std::span<const Value>(); }
+  std::span<const Value> items() const {
+    return has_items() ? std::span(items_, size()) : std::span<const Value>();
+  }
   /// The value of a map's entry whose key is the name `key`, or a nil.
   Value find(std::string_view key) const;
   bool contains(std::string_view key) const;
@@ -79,13 +91,18 @@ class Value {
   bool operator==(const Value& other) const;
 
  private:
-  Value(std::int64_t value, Kind kind) : kind_and_size_(static_cast<std::uint32_t>(kind)), integer_(value) {}
-  Value(const char* text, std::size_t size, Kind kind) : kind_and_size_(packed(size, kind)), text_(text) {}
-  Value(const Value* items, std::size_t size, Kind kind) : kind_and_size_(packed(size, kind)), items_(items) {}
+  Value(std::int64_t value, Kind kind)
+      : kind_and_size_(static_cast<std::uint32_t>(kind)), integer_(value) {}
+  Value(const char* text, std::size_t size, Kind kind)
+      : kind_and_size_(packed(size, kind)), text_(text) {}
+  Value(const Value* items, std::size_t size, Kind kind)
+      : kind_and_size_(packed(size, kind)), items_(items) {}
 
   static std::uint32_t packed(std::size_t size, Kind kind);
   std::size_t size() const { return kind_and_size_ >> 4; }
-  bool has_text() const { return kind() >= Kind::number && kind() <= Kind::character && kind_and_size_ > 15; }
+  bool has_text() const {
+    return kind() >= Kind::number && kind() <= Kind::character && kind_and_size_ > 15;
+  }
   bool has_items() const { return kind() >= Kind::vector && kind_and_size_ > 15; }
 
   std::uint32_t position_ = 0;
@@ -124,7 +141,8 @@ class Arena {
 
 /// Formats `value` as EDN, for messages and names. Examples: 17, "a \"b\"", [1 2], :ok.
 std::string to_edn(const Value& value);
-/// The same text for all values that are equal in Clojure and in JSON: maps and sets are sorted, and a list is a vector.
+/// The same text for all values that are equal in Clojure and in JSON: maps and sets are sorted,
+/// and a list is a vector.
 std::string to_canonical_edn(const Value& value);
 
 }  // namespace faultline::formats

@@ -7,24 +7,25 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/convert/to_operations.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/messaging/check.h"
 
 namespace faultline::formats {
 
 enum class WorkloadKind : std::uint8_t {
-  log,  // Sends and polls, which the log checker checks.
-  model,  // Operations on a sequential object, which are checked for linearizability.
+  log,          // Sends and polls, which the log checker checks.
+  model,        // Operations on a sequential object, which are checked for linearizability.
   list_append,  // Transactions over lists.
   rw_register,  // Transactions over registers.
-  messaging,  // Queues, sets, counters, ids and banks, which are checked as in Jepsen.
+  messaging,    // Queues, sets, counters, ids and banks, which are checked as in Jepsen.
 };
 
 struct Workload {
   WorkloadKind kind = WorkloadKind::log;
   Model model = Model::register_;  // Only WorkloadKind::model uses this field.
-  messaging::Checker checker = messaging::Checker::total_queue;  // Only WorkloadKind::messaging uses this field.
+  /// Only WorkloadKind::messaging uses this field.
+  messaging::Checker checker = messaging::Checker::total_queue;
 
   bool operator==(const Workload&) const = default;
 };
@@ -51,7 +52,8 @@ struct Guess {
   /// For example "operations append, get, put". Without a workload, it says what was seen and why
   /// that is not enough.
   std::string reason;
-  std::string_view unsupported{};  // The workload's name, such as "echo", if Faultline has no checker for the workload.
+  /// The workload's name, such as "echo", if Faultline has no checker for the workload.
+  std::string_view unsupported{};
   /// The history has only reads or only adds. Another file of the run, or the user, may override
   /// the guess.
   bool tentative = false;
@@ -61,7 +63,10 @@ struct Guess {
 /// the entire history.
 Guess guess_workload(Format format, std::string_view sample, bool whole);
 
-/// Whether the history needs the linearizable model when "set" is asked for: Jepsen's checker knows no removal and no look-up.
-inline bool is_linearizable_set(const Guess& guess) { return guess.workload == linearizable_set && !guess.tentative; }
+/// Whether the history needs the linearizable model when "set" is asked for: Jepsen's checker knows
+/// no removal and no look-up.
+inline bool is_linearizable_set(const Guess& guess) {
+  return guess.workload == linearizable_set && !guess.tentative;
+}
 
 }  // namespace faultline::formats

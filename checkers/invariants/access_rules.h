@@ -32,21 +32,27 @@ struct Right {
 /// A request that needs one right, and that a server has served or refused.
 struct AccessAttempt {
   std::int32_t node = 0;
-  Time known_until{};  // The server had to know all changes that were acknowledged before this time.
+  /// The server had to know all changes that were acknowledged before this time.
+  Time known_until{};
   Time completed{};
   bool passed = false;
 };
 
-/// What each server has shown that it knows. The metadata are one log. So a server that honours a right has applied all changes
-/// that were acknowledged before the right was asked for. And a server that starts has to learn all changes before it serves.
+/// What each server has shown that it knows. The metadata are one log. So a server that honours a
+/// right has applied all changes that were acknowledged before the right was asked for. And a
+/// server that starts has to learn all changes before it serves.
 class ServerKnowledge {
  public:
   void started(std::int32_t node, Time at) { known_until_[node] = started_[node] = at; }
   /// Requires: `right` is in the metadata.
   void honoured(std::int32_t node, const Right& right);
 
-  Time last_start(std::int32_t node) const { return started_.contains(node) ? started_.at(node) : Time::min(); }
-  Time known_until(std::int32_t node) const { return known_until_.contains(node) ? known_until_.at(node) : Time::min(); }
+  Time last_start(std::int32_t node) const {
+    return started_.contains(node) ? started_.at(node) : Time::min();
+  }
+  Time known_until(std::int32_t node) const {
+    return known_until_.contains(node) ? known_until_.at(node) : Time::min();
+  }
 
  private:
   std::map<std::int32_t, Time> started_;

@@ -45,18 +45,21 @@ struct ReplicaSnapshot {
   std::vector<RecordAt> durable;  // The records that would survive a power loss.
 };
 
-/// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the ISR is fenced, and the leader
-/// is in the ISR.
+/// Invariants of the controller's view: ISR and ELR are replicas, no node is in both, none in the
+/// ISR is fenced, and the leader is in the ISR.
 std::vector<Finding> check_view(const PartitionView& view);
 
-/// Invariants between two views of one partition: the leader epoch never goes back, and a new leader has a new one.
+/// Invariants between two views of one partition: the leader epoch never goes back, and a new
+/// leader has a new one.
 ///
 /// Requires: the same partition; `before` was taken first.
 std::vector<Finding> check_view_progress(const PartitionView& before, const PartitionView& after);
 
 struct ReplicationRules {
-  bool synced = true;  // Whether committed records must be durable on every member of the ISR and the ELR.
-  bool unclean_election = false;  // Whether an unclean election has happened. If so, replicas may differ.
+  /// Whether committed records must be durable on every member of the ISR and the ELR.
+  bool synced = true;
+  /// Whether an unclean election has happened. If so, replicas may differ.
+  bool unclean_election = false;
 };
 
 /// Checks the invariants of one moment. Every member of ISR and ELR has the same records below the
@@ -64,19 +67,22 @@ struct ReplicationRules {
 /// identical below the smaller of their watermarks, in the range that both retain.
 ///
 /// Members without a snapshot are not checked.
-std::vector<Finding> check_replication(const PartitionView& view, std::span<const ReplicaSnapshot> replicas,
+std::vector<Finding> check_replication(const PartitionView& view,
+                                       std::span<const ReplicaSnapshot> replicas,
                                        const ReplicationRules& rules);
 
 /// Checks that every acknowledged (acks=all) record is committed. It must be below
 /// `high_watermark`, the highest watermark so far, and be on the most advanced replica or below the
 /// log start. The replica that had that watermark need not be in `replicas`.
-std::vector<Finding> check_acknowledged_committed(const PartitionView& view, std::int64_t high_watermark,
+std::vector<Finding> check_acknowledged_committed(const PartitionView& view,
+                                                  std::int64_t high_watermark,
                                                   std::span<const ReplicaSnapshot> replicas,
                                                   std::span<const RecordAt> acknowledged);
 
 /// Checks that a broker that the controller has unfenced has applied the metadata records up to its
 /// own registration. The number of that record is the broker's epoch.
-std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch, std::int64_t applied);
+std::vector<Finding> check_unfenced(std::int32_t node, std::int64_t broker_epoch,
+                                    std::int64_t applied);
 
 /// A replica on a broker that reports that it has applied some metadata.
 struct CarriedOut {
@@ -94,9 +100,10 @@ struct CarriedOut {
 
   std::int32_t node = -1;
   Subject partition;
-  std::int64_t applied = 0;  // The position up to which the metadata has been applied.
+  std::int64_t applied = 0;     // The position up to which the metadata has been applied.
   std::optional<Role> decided;  // This field is unset if the partition no longer exists.
-  std::optional<Role> held;  // This field is unset while the replica waits for a disk and retries periodically.
+  /// This field is unset while the replica waits for a disk and retries periodically.
+  std::optional<Role> held;
   std::vector<Setting> settings;
 };
 
@@ -109,11 +116,14 @@ std::vector<Finding> check_carried_out(const CarriedOut& replica);
 class ClusterWatch {
  public:
   std::vector<Finding> observe_leader(const Subject& partition, const ReplicaSnapshot& replica);
-  std::vector<Finding> observe_broker(std::int32_t node, std::uint64_t incarnation, std::int64_t broker_epoch);
+  std::vector<Finding> observe_broker(std::int32_t node, std::uint64_t incarnation,
+                                      std::int64_t broker_epoch);
 
  private:
-  std::map<std::pair<Subject, std::int32_t>, std::int32_t> leaders_;  // The leader of each partition in each leader epoch.
-  std::map<std::int64_t, std::pair<std::int32_t, std::uint64_t>> holders_;  // The node and the incarnation that hold each broker epoch.
+  /// The leader of each partition in each leader epoch.
+  std::map<std::pair<Subject, std::int32_t>, std::int32_t> leaders_;
+  /// The node and the incarnation that hold each broker epoch.
+  std::map<std::int64_t, std::pair<std::int32_t, std::uint64_t>> holders_;
 };
 
 }  // namespace faultline::checkers

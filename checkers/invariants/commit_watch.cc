@@ -17,16 +17,19 @@ bool leads_now(const PartitionView& view, const ReplicaMarks& replica) {
 // Returns whether the controller has elected the replica, or could elect it.
 bool must_have_all(const PartitionView& view, const ReplicaMarks& replica) {
   if (leads_now(view, replica)) return true;
-  return replica.registered && (contains(view.isr, replica.node) || contains(view.elr, replica.node));
+  return replica.registered &&
+         (contains(view.isr, replica.node) || contains(view.elr, replica.node));
 }
 
-void compare_epochs(const PartitionView& view, const ReplicaMarks& a, const ReplicaMarks& b, std::int64_t end,
-                    std::vector<Finding>& findings) {
-  const std::int64_t offset = first_other_epoch(a.epochs, b.epochs, std::max(a.log_start, b.log_start), end);
+void compare_epochs(const PartitionView& view, const ReplicaMarks& a, const ReplicaMarks& b,
+                    std::int64_t end, std::vector<Finding>& findings) {
+  const std::int64_t offset =
+      first_other_epoch(a.epochs, b.epochs, std::max(a.log_start, b.log_start), end);
   if (offset >= end) return;
   add(findings, anomaly::epochs_differ, view.partition,
-      "offset {}, which is committed, is of leader epoch {} on {} and of {} on {}", part::Offset{offset},
-      epoch_at(a.epochs, offset), part::Node{a.node}, epoch_at(b.epochs, offset), part::Node{b.node});
+      "offset {}, which is committed, is of leader epoch {} on {} and of {} on {}",
+      part::Offset{offset}, epoch_at(a.epochs, offset), part::Node{a.node},
+      epoch_at(b.epochs, offset), part::Node{b.node});
 }
 
 // Returns whether two replicas have the same state for a producer. Only batches that both logs
@@ -43,13 +46,14 @@ bool same_producer(const ProducerMark& a, const ProducerMark& b, std::int64_t re
 std::string spelled(const ProducerMark& mark) {
   std::string text = fmt::format("epoch {}, last offset {}", mark.epoch, mark.last_offset);
   for (const ProducerMark::Batch& batch : mark.batches) {
-    if (batch.last_offset >= 0) text += fmt::format(", sequence {} at {}", batch.last_sequence, batch.last_offset);
+    if (batch.last_offset >= 0)
+      text += fmt::format(", sequence {} at {}", batch.last_sequence, batch.last_offset);
   }
   return text;
 }
 
-void compare_producers(const PartitionView& view, const ReplicaMarks& a, const ReplicaMarks& b, std::int64_t end,
-                       std::vector<Finding>& findings) {
+void compare_producers(const PartitionView& view, const ReplicaMarks& a, const ReplicaMarks& b,
+                       std::int64_t end, std::vector<Finding>& findings) {
   if (a.log_end != end || b.log_end != end || a.producers.empty() || b.producers.empty()) return;
   const std::int64_t retained = std::max(a.log_start, b.log_start);
   auto other = b.producers.begin();
@@ -59,8 +63,9 @@ void compare_producers(const PartitionView& view, const ReplicaMarks& a, const R
     const bool known = other != b.producers.end() && other->producer == mark.producer;
     if (known && same_producer(mark, *other, retained)) continue;
     add(findings, anomaly::producers_differ, view.partition,
-        "both logs end at {}, all of it committed, and of producer {} {} knows {}, and {} {}", part::Offset{a.log_end},
-        mark.producer, part::Node{a.node}, spelled(mark), part::Node{b.node}, known ? spelled(*other) : std::string("nothing"));
+        "both logs end at {}, all of it committed, and of producer {} {} knows {}, and {} {}",
+        part::Offset{a.log_end}, mark.producer, part::Node{a.node}, spelled(mark),
+        part::Node{b.node}, known ? spelled(*other) : std::string("nothing"));
     return;
   }
 }
@@ -69,28 +74,35 @@ void compare_producers(const PartitionView& view, const ReplicaMarks& a, const R
 
 void CommitWatch::note_members(const PartitionView& view) {
   Members& members = members_[view.partition];
-  if (members.leader_epoch != view.leader_epoch) members = {view.leader_epoch, {view.isr.begin(), view.isr.end()}};
+  if (members.leader_epoch != view.leader_epoch)
+    members = {view.leader_epoch, {view.isr.begin(), view.isr.end()}};
   std::erase_if(members.from_before, [&](std::int32_t node) { return !contains(view.isr, node); });
 }
 
 void CommitWatch::check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas,
                                std::vector<Finding>& findings) const {
-  const auto leader =
-      std::find_if(replicas.begin(), replicas.end(), [&](const auto& replica) { return leads_now(view, replica); });
-  if (leader == replicas.end() || leader->epochs.empty() || leader->epochs.back().epoch != view.leader_epoch) return;
+  const auto leader = std::find_if(replicas.begin(), replicas.end(),
+                                   [&](const auto& replica) { return leads_now(view, replica); });
+  if (leader == replicas.end() || leader->epochs.empty() ||
+      leader->epochs.back().epoch != view.leader_epoch)
+    return;
   const std::set<std::int32_t>& from_before = members_.at(view.partition).from_before;
   for (const ReplicaMarks& replica : replicas) {
-    const bool joined = replica.registered && contains(view.isr, replica.node) && !from_before.contains(replica.node);
+    const bool joined = replica.registered && contains(view.isr, replica.node) &&
+                        !from_before.contains(replica.node);
     if (!joined || replica.safe_end >= leader->epochs.back().start) continue;
     add(findings, anomaly::joined_too_early, view.partition,
-        "{} has joined the ISR in leader epoch {}, which starts at {} on {}, and has only what is below {}",
-        part::Node{replica.node}, view.leader_epoch, part::Offset{leader->epochs.back().start}, part::Node{leader->node},
-        part::Offset{replica.safe_end});
+        "{} has joined the ISR in leader epoch {}, which starts at {} on {}, and has only what is "
+        "below {}",
+        part::Node{replica.node}, view.leader_epoch, part::Offset{leader->epochs.back().start},
+        part::Node{leader->node}, part::Offset{replica.safe_end});
   }
 }
 
-std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<const ReplicaMarks> replicas,
-                                          std::int64_t acknowledged_end, std::int64_t deleted_below) {
+std::vector<Finding> CommitWatch::observe(const PartitionView& view,
+                                          std::span<const ReplicaMarks> replicas,
+                                          std::int64_t acknowledged_end,
+                                          std::int64_t deleted_below) {
   std::vector<Finding> findings;
   if (given_up_.contains(view.partition)) return findings;
 
@@ -99,12 +111,15 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
   for (const ReplicaMarks& replica : replicas) {
     if (replica.leads && replica.high_watermark > replica.safe_end) {
       add(findings, anomaly::committed_beyond_durable, view.partition,
-          "the high watermark {} of {}, which leads, is beyond its own durable end {}", part::Offset{replica.high_watermark},
-          part::Node{replica.node}, part::Offset{replica.safe_end});
+          "the high watermark {} of {}, which leads, is beyond its own durable end {}",
+          part::Offset{replica.high_watermark}, part::Node{replica.node},
+          part::Offset{replica.safe_end});
     }
-    if (replica.leads && (replica.epochs.empty() || replica.epochs.back().epoch != replica.leader_epoch)) {
+    if (replica.leads &&
+        (replica.epochs.empty() || replica.epochs.back().epoch != replica.leader_epoch)) {
       add(findings, anomaly::leader_without_its_epoch, view.partition,
-          "{} leads in leader epoch {}, and the newest one in its log is {}", part::Node{replica.node}, replica.leader_epoch,
+          "{} leads in leader epoch {}, and the newest one in its log is {}",
+          part::Node{replica.node}, replica.leader_epoch,
           replica.epochs.empty() ? -1 : replica.epochs.back().epoch);
     }
     if (replica.high_watermark > committed.end) committed = {replica.high_watermark, replica.node};
@@ -118,18 +133,21 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view, std::span<c
     if (!must_have_all(view, replica)) continue;
     if (replica.safe_end < committed.end) {
       add(findings, anomaly::member_lacks_committed, view.partition,
-          "everything below offset {} was {}; yet {} {} in leader epoch {} with a log that is safe only below offset {}",
+          "everything below offset {} was {}; yet {} {} in leader epoch {} with a log that is safe "
+          "only below offset {}",
           part::Offset{committed.end},
-          committed.node < 0 ? "acknowledged" : say("committed according to {}", part::Node{committed.node}),
-          part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch,
-          part::Offset{replica.safe_end});
+          committed.node < 0 ? "acknowledged"
+                             : say("committed according to {}", part::Node{committed.node}),
+          part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
+          view.leader_epoch, part::Offset{replica.safe_end});
     }
     if (replica.log_start < deleted_below) {
       add(findings, anomaly::member_keeps_deleted, view.partition,
-          "DeleteRecords has reported that nothing below {} is left, and the log of {}, which {} in leader epoch {}, starts at "
-          "{}",
-          part::Offset{deleted_below}, part::Node{replica.node}, leads_now(view, replica) ? "leads" : "could be elected",
-          view.leader_epoch, part::Offset{replica.log_start});
+          "DeleteRecords has reported that nothing below {} is left, and the log of {}, which {} "
+          "in leader epoch {}, starts at {}",
+          part::Offset{deleted_below}, part::Node{replica.node},
+          leads_now(view, replica) ? "leads" : "could be elected", view.leader_epoch,
+          part::Offset{replica.log_start});
     }
 
     if (first == nullptr) {

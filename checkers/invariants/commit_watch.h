@@ -46,7 +46,7 @@ struct ProducerMark {
 struct ReplicaMarks {
   std::int32_t node = 0;
   bool registered = false;  // Whether the controller's view refers to this incarnation.
-  bool leads = false;  // Whether the replica believes that it is the leader in `leader_epoch`.
+  bool leads = false;       // Whether the replica believes that it is the leader in `leader_epoch`.
   std::int32_t leader_epoch = 0;
   std::int64_t log_start = 0;
   std::int64_t high_watermark = 0;
@@ -54,7 +54,8 @@ struct ReplicaMarks {
   std::int64_t safe_end = 0;
   std::int64_t log_end = 0;
   std::vector<EpochMark> epochs{};  // Both the epochs and their start offsets increase.
-  std::vector<ProducerMark> producers{};  // The producers, sorted by id. An empty list skips the comparison.
+  /// The producers, sorted by id. An empty list skips the comparison.
+  std::vector<ProducerMark> producers{};
 };
 
 /// Checks each partition over a whole run. It applies to topics that sync before they acknowledge
@@ -76,8 +77,8 @@ class CommitWatch {
   ///   producer whose batches both retain.
   ///
   /// Requires: `view` is not older than the view of the previous call.
-  std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::int64_t acknowledged_end,
-                               std::int64_t deleted_below = 0);
+  std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas,
+                               std::int64_t acknowledged_end, std::int64_t deleted_below = 0);
 
   /// Stops checking the partition. Call this after an unclean election, which voids the guarantees.
   void give_up(const Subject& partition) { given_up_.insert(partition); }
@@ -85,14 +86,17 @@ class CommitWatch {
  private:
   struct Committed {
     std::int64_t end = 0;
-    std::int32_t node = -1;  // The node that had this high watermark, or -1 if `end` comes from an acknowledgement.
+    // The node that had this high watermark, or -1 if `end` comes from an acknowledgement.
+    std::int32_t node = -1;
   };
   struct Members {
     std::int32_t leader_epoch = -1;
-    std::set<std::int32_t> from_before;  // The replicas that were in the ISR at every observation since this epoch began.
+    // The replicas that were in the ISR at every observation since this epoch began.
+    std::set<std::int32_t> from_before;
   };
   void note_members(const PartitionView& view);
-  void check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas, std::vector<Finding>& findings) const;
+  void check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas,
+                    std::vector<Finding>& findings) const;
 
   std::map<Subject, Committed> committed_;
   std::map<Subject, Members> members_;

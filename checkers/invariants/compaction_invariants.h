@@ -29,14 +29,16 @@ struct CompactedReplica {
   std::int64_t log_start = 0;
   std::int64_t log_end = 0;
   std::vector<KeyedRecord> records{};  // The records, sorted by offset.
-  std::map<std::int64_t, std::int64_t> open_transactions{};  // The first offset of each producer's open transaction.
+  /// The first offset of each producer's open transaction.
+  std::map<std::int64_t, std::int64_t> open_transactions{};
 };
 
 /// Reports replicas-differ if, below `committed_end`, two replicas have different records at an
 /// offset, or one lacks the last value of a key. Also reports it if a transaction is open on only
 /// one of them.
 /// Requires: all `replicas` have what is committed.
-std::vector<Finding> check_compacted(const Subject& partition, std::span<const CompactedReplica> replicas,
+std::vector<Finding> check_compacted(const Subject& partition,
+                                     std::span<const CompactedReplica> replicas,
                                      std::int64_t committed_end);
 
 }  // namespace faultline::checkers

@@ -45,12 +45,13 @@ class DecisionWatch {
   ///   the records to be active, so that their logs can be compared.
   /// - A new member of the ISR is active, and a leader has admitted it.
   /// - A new member of the ELR was in the ISR.
-  std::vector<Finding> decided(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
-                               bool unclean_allowed);
+  std::vector<Finding> decided(const PartitionView& before, const PartitionView& after,
+                               const Brokers& brokers, bool unclean_allowed);
 
   /// Call this when a broker's registration and all decisions made with it have taken effect.
   /// Checks that the broker leads nothing and, if its disk has changed, is in no ISR or ELR.
-  std::vector<Finding> registered(const BrokerView* before, const BrokerView& after, std::span<const PartitionView> partitions);
+  std::vector<Finding> registered(const BrokerView* before, const BrokerView& after,
+                                  std::span<const PartitionView> partitions);
 
   /// Checks that a leader's view of its partition matches the decision with that partition epoch.
   std::vector<Finding> believed(std::int32_t node, const PartitionView& belief) const;
@@ -58,22 +59,25 @@ class DecisionWatch {
   /// Call this when a broker has reported at its registration that one of its logs may lack
   /// acknowledged records. `partition` is the state after that report took effect. Checks that the
   /// broker is in neither ISR nor ELR.
-  static std::vector<Finding> reported_damage(std::int32_t node, std::int64_t broker_epoch, const PartitionView& partition);
+  static std::vector<Finding> reported_damage(std::int32_t node, std::int64_t broker_epoch,
+                                              const PartitionView& partition);
 
   /// Records that the producer ids below `next` are allocated. Checks that each block begins after
   /// the previous block.
   std::vector<Finding> gave_producer_ids(std::int64_t next);
   /// Checks that a new ISR follower is the incarnation that its leader proposed in the previous
   /// partition epoch (KIP-903).
-  static std::vector<Finding> admitted(const PartitionView& before, const PartitionView& after, const Brokers& brokers,
-                                       const std::function<bool(std::int64_t broker_epoch)>& vouched_for);
+  static std::vector<Finding> admitted(
+      const PartitionView& before, const PartitionView& after, const Brokers& brokers,
+      const std::function<bool(std::int64_t broker_epoch)>& vouched_for);
 
  private:
   // The last few decisions of each partition, oldest first. When a decision is dropped, leaders
   // have already learned of newer ones.
   static constexpr std::size_t decisions_kept = 32;
   std::map<Subject, std::deque<PartitionView>> decisions_;
-  std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;  // The leader and its broker epoch, for each partition and leader epoch.
+  /// The leader and its broker epoch, for each partition and leader epoch.
+  std::map<std::pair<Subject, std::int32_t>, std::pair<std::int32_t, std::int64_t>> leaders_;
   std::int64_t newest_broker_ = -1;
   std::int64_t next_producer_id_ = -1;
 };

@@ -6,13 +6,14 @@
 namespace faultline::checkers {
 
 std::int32_t epoch_at(const std::vector<EpochMark>& epochs, std::int64_t offset) {
-  const auto after = std::upper_bound(epochs.begin(), epochs.end(), offset,
-                                      [](std::int64_t wanted, const EpochMark& mark) { return wanted < mark.start; });
+  const auto after = std::upper_bound(
+      epochs.begin(), epochs.end(), offset,
+      [](std::int64_t wanted, const EpochMark& mark) { return wanted < mark.start; });
   return after == epochs.begin() ? -1 : std::prev(after)->epoch;
 }
 
-std::int64_t first_other_epoch(const std::vector<EpochMark>& a, const std::vector<EpochMark>& b, std::int64_t begin,
-                               std::int64_t end) {
+std::int64_t first_other_epoch(const std::vector<EpochMark>& a, const std::vector<EpochMark>& b,
+                               std::int64_t begin, std::int64_t end) {
   if (begin >= end) return end;
   std::int64_t first = epoch_at(a, begin) == epoch_at(b, begin) ? end : begin;
   for (const std::vector<EpochMark>* marks : {&a, &b}) {

@@ -33,14 +33,15 @@ struct PartitionSnapshot {
   std::uint64_t incarnation = 0;  // This number increases when the node restarts.
   std::int64_t log_start = 0;  // The offset of the first record that the replica must still have.
   std::int64_t high_watermark = 0;  // Consumers see the records below this offset.
-  std::int64_t durable_end = 0;  // The records below this offset survive a power loss.
-  std::int64_t log_end = 0;  // The offset of the next record.
-  bool compacted = false;  // A compacted log may have gaps in its offsets.
+  std::int64_t durable_end = 0;     // The records below this offset survive a power loss.
+  std::int64_t log_end = 0;         // The offset of the next record.
+  bool compacted = false;           // A compacted log may have gaps in its offsets.
   /// The batches in log order. The first may start below log_start. Unset if only the marks were
   /// examined.
   std::optional<std::vector<BatchSnapshot>> batches{};
-  /// The log has neither records nor a leader epoch, so that it cannot be compared with its leader's. It begins anew at the
-  /// leader's log start, which may be lower: its own may be from before an unclean election.
+  /// The log has neither records nor a leader epoch, so that it cannot be compared with its
+  /// leader's. It begins anew at the leader's log start, which may be lower: its own may be from
+  /// before an unclean election.
   bool must_start_over = false;
 };
 
@@ -50,8 +51,9 @@ struct RecordAt {
   std::int64_t value = 0;  // The unique value that the workload gave the record.
 };
 
-/// Invariants of one state: log start <= watermark <= log end; log start and durable end within the log; batches contiguous from
-/// the log start to the log end (ascending if compacted), leader epochs not decreasing.
+/// Invariants of one state: log start <= watermark <= log end; log start and durable end within the
+/// log; batches contiguous from the log start to the log end (ascending if compacted), leader
+/// epochs not decreasing.
 std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 
 /// Checks the invariants between two states of the same replica. The watermark never decreases
@@ -59,14 +61,16 @@ std::vector<Finding> check_snapshot(const PartitionSnapshot& snapshot);
 /// earlier watermark changes.
 ///
 /// Requires: the same node and partition; `before` was taken first.
-std::vector<Finding> check_progress(const PartitionSnapshot& before, const PartitionSnapshot& after);
+std::vector<Finding> check_progress(const PartitionSnapshot& before,
+                                    const PartitionSnapshot& after);
 
-/// Every acknowledged record at or above the log start is in the durable image, with its value. For topics that sync before they
-/// acknowledge.
+/// Every acknowledged record at or above the log start is in the durable image, with its value. For
+/// topics that sync before they acknowledge.
 ///
 /// Requires: both spans are sorted by offset.
 /// Returns:  at most `limit` findings; the last one says how many more there are.
-std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot, std::span<const RecordAt> acknowledged,
+std::vector<Finding> check_acknowledged(const PartitionSnapshot& snapshot,
+                                        std::span<const RecordAt> acknowledged,
                                         std::span<const RecordAt> durable, std::size_t limit = 8);
 
 }  // namespace faultline::checkers

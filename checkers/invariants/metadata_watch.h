@@ -36,6 +36,7 @@ class MetadataWatch {
 
 /// Checks that the metadata break none of their rules (`broken` lists the violations), and are
 /// unchanged when restored from their own snapshot. `restored` is the digest after restoring.
-std::vector<Finding> check_metadata(const MetadataSnapshot& now, const std::vector<std::string>& broken, std::uint64_t restored);
+std::vector<Finding> check_metadata(const MetadataSnapshot& now,
+                                    const std::vector<std::string>& broken, std::uint64_t restored);
 
 }  // namespace faultline::checkers

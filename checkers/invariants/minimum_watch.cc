@@ -6,16 +6,20 @@
 
 namespace faultline::checkers {
 
-std::vector<Finding> MinimumWatch::observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum) {
+std::vector<Finding> MinimumWatch::observe(const Subject& partition, const LeaderMarks& leader,
+                                           std::size_t minimum) {
   std::vector<Finding> findings;
   if (leader.in_sync >= std::min(minimum, leader.replicas)) return findings;
   // A new entry represents a newly created partition, which has epoch 0 and no committed records.
   const LeaderMarks before = std::exchange(last_[{partition, leader.node}], leader);
-  if (before.partition_epoch != leader.partition_epoch || leader.high_watermark <= before.high_watermark) return findings;
+  if (before.partition_epoch != leader.partition_epoch ||
+      leader.high_watermark <= before.high_watermark)
+    return findings;
   add(findings, anomaly::committed_below_minimum, partition,
-      "{} has moved the high watermark from {} to {} in partition epoch {}, with {} in the ISR and a minimum of {}",
-      part::Node{leader.node}, part::Offset{before.high_watermark}, part::Offset{leader.high_watermark}, leader.partition_epoch,
-      leader.in_sync, minimum);
+      "{} has moved the high watermark from {} to {} in partition epoch {}, with {} in the ISR and "
+      "a minimum of {}",
+      part::Node{leader.node}, part::Offset{before.high_watermark},
+      part::Offset{leader.high_watermark}, leader.partition_epoch, leader.in_sync, minimum);
   return findings;
 }
 

@@ -1,4 +1,5 @@
-// A white-box invariant: a leader commits nothing, and so acknowledges nothing to acks=all, while its ISR is below the minimum.
+// A white-box invariant: a leader commits nothing, and so acknowledges nothing to acks=all, while
+// its ISR is below the minimum.
 //
 // A partition can start below the minimum, if it is created while brokers are down. Clients would
 // miss records committed in that state only if the few replicas were lost too. The watch detects
@@ -27,7 +28,8 @@ struct LeaderMarks {
 class MinimumWatch {
  public:
   /// `minimum` is the least value that min.insync.replicas has during the run.
-  std::vector<Finding> observe(const Subject& partition, const LeaderMarks& leader, std::size_t minimum);
+  std::vector<Finding> observe(const Subject& partition, const LeaderMarks& leader,
+                               std::size_t minimum);
 
  private:
   /// Each leader's marks when it was last seen below the minimum.

@@ -11,7 +11,8 @@
 
 namespace faultline::checkers {
 
-/// A rule, with the variant if it can be broken in several ways: {anomaly::durable_forgotten, "log-end"}.
+/// A rule, with the variant if it can be broken in several ways: {anomaly::durable_forgotten,
+/// "log-end"}.
 struct FindingId {
   FindingId(std::string_view rule, std::string_view way = {}) : anomaly(rule), variant(way) {}
 
@@ -19,9 +20,11 @@ struct FindingId {
   std::string_view variant;
 };
 
-/// A finding about a partition, whose name begins the sentence, or about nothing in particular if `subject` is empty.
+/// A finding about a partition, whose name begins the sentence, or about nothing in particular if
+/// `subject` is empty.
 template <class... Arguments>
-Finding finding_about(FindingId id, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
+Finding finding_about(FindingId id, const Subject& subject,
+                      SentencePattern<sizeof...(Arguments)> pattern,
                       const Arguments&... arguments) {
   const Sentence what = say(pattern, arguments...);
   return {.anomaly = std::string(id.anomaly),
@@ -31,8 +34,8 @@ Finding finding_about(FindingId id, const Subject& subject, SentencePattern<size
 }
 
 template <class... Arguments>
-void add(std::vector<Finding>& findings, FindingId id, const Subject& subject, SentencePattern<sizeof...(Arguments)> pattern,
-         const Arguments&... arguments) {
+void add(std::vector<Finding>& findings, FindingId id, const Subject& subject,
+         SentencePattern<sizeof...(Arguments)> pattern, const Arguments&... arguments) {
   findings.push_back(finding_about(id, subject, pattern, arguments...));
 }
 
@@ -43,7 +46,8 @@ inline bool contains(const std::vector<std::int32_t>& nodes, std::int32_t node) 
 /// Returns text such as "node 1, node 2".
 inline Sentence list_of(const std::vector<std::int32_t>& nodes) {
   Sentence list = nodes.empty() ? "no broker" : "";
-  for (std::size_t i = 0; i < nodes.size(); ++i) list += say("{}{}", i == 0 ? "" : ", ", part::Node{nodes[i]});
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    list += say("{}{}", i == 0 ? "" : ", ", part::Node{nodes[i]});
   return list;
 }
 

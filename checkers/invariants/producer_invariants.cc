@@ -11,8 +11,9 @@ namespace {
 
 // Returns text such as "the batch of producer 3, epoch 0, sequence 4 to 6, at offset 17 to 19".
 Sentence words_for(const NumberedBatch& batch) {
-  return say("the batch of producer {}, epoch {}, sequence {} to {}, at offset {} to {}", batch.producer_id, batch.epoch,
-             batch.first_sequence, batch.last_sequence, part::Offset{batch.base_offset}, part::Offset{batch.last_offset});
+  return say("the batch of producer {}, epoch {}, sequence {} to {}, at offset {} to {}",
+             batch.producer_id, batch.epoch, batch.first_sequence, batch.last_sequence,
+             part::Offset{batch.base_offset}, part::Offset{batch.last_offset});
 }
 
 bool holds(std::span<const NumberedBatch> batches, const NumberedBatch& batch) {
@@ -25,12 +26,14 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
   for (const NumberedBatch& batch : logged) {
     std::vector<NumberedBatch>& known = last[batch.producer_id];
     if (!known.empty() && known.back().epoch != batch.epoch) known.clear();
-    if (batch.first_sequence < 0) continue;  // For a marker or a coordinator's batch, only the epoch matters.
+    // For a marker or a coordinator's batch, only the epoch matters.
+    if (batch.first_sequence < 0) continue;
     if (known.size() == batches_to_know_again) known.erase(known.begin());
     known.push_back(batch);
   }
   std::vector<NumberedBatch> all;
-  for (const auto& [producer, batches] : last) all.insert(all.end(), batches.begin(), batches.end());
+  for (const auto& [producer, batches] : last)
+    all.insert(all.end(), batches.begin(), batches.end());
   return all;
 }
 
@@ -39,26 +42,31 @@ std::vector<NumberedBatch> to_know_again(std::span<const NumberedBatch> logged) 
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot) {
   std::vector<Finding> findings;
   const auto at_odds = [&](std::string_view variant, const NumberedBatch& batch, const char* what) {
-    add(findings, {anomaly::producers_at_odds, variant}, snapshot.partition, "on {}, {} {}", part::Node{snapshot.node},
-        words_for(batch), what);
+    add(findings, {anomaly::producers_at_odds, variant}, snapshot.partition, "on {}, {} {}",
+        part::Node{snapshot.node}, words_for(batch), what);
   };
   for (const NumberedBatch& batch : to_know_again(snapshot.logged)) {
     if (!holds(snapshot.remembered, batch))
-      at_odds("forgotten", batch, "is one of the producer's last five in the log, and is not remembered");
+      at_odds("forgotten", batch,
+              "is one of the producer's last five in the log, and is not remembered");
   }
   for (const NumberedBatch& batch : snapshot.remembered) {
     if (batch.last_offset < snapshot.log_start) continue;  // The batch has been deleted.
-    if (!holds(snapshot.logged, batch)) at_odds("not-logged", batch, "is remembered, and is not in the log");
+    if (!holds(snapshot.logged, batch))
+      at_odds("not-logged", batch, "is remembered, and is not in the log");
   }
   return findings;
 }
 
-std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition, const NumberedBatch& refused,
+std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition,
+                                     const NumberedBatch& refused,
                                      std::span<const NumberedBatch> remembered) {
-  const auto known = std::ranges::find_if(remembered, [&](const NumberedBatch& batch) { return batch.same_number(refused); });
+  const auto known = std::ranges::find_if(
+      remembered, [&](const NumberedBatch& batch) { return batch.same_number(refused); });
   if (known == remembered.end()) return std::nullopt;
-  return finding_about(anomaly::known_batch_refused, partition, "{} came to {} again, and was refused as out of order",
-                       words_for(*known), part::Node{node});
+  return finding_about(anomaly::known_batch_refused, partition,
+                       "{} came to {} again, and was refused as out of order", words_for(*known),
+                       part::Node{node});
 }
 
 }  // namespace faultline::checkers

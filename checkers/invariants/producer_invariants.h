@@ -32,8 +32,8 @@ struct NumberedBatch {
   std::int64_t last_offset = -1;
 
   bool same_number(const NumberedBatch& other) const {
-    return producer_id == other.producer_id && epoch == other.epoch && first_sequence == other.first_sequence &&
-           last_sequence == other.last_sequence;
+    return producer_id == other.producer_id && epoch == other.epoch &&
+           first_sequence == other.first_sequence && last_sequence == other.last_sequence;
   }
   bool operator==(const NumberedBatch&) const = default;
 };
@@ -44,7 +44,8 @@ struct ProducersSnapshot {
   Subject partition;
   std::int64_t log_start = 0;
   std::vector<NumberedBatch> logged;  // The batches in the log, in log order.
-  std::vector<NumberedBatch> remembered;  // The batches in the producer state, oldest first for each producer.
+  /// The batches in the producer state, oldest first for each producer.
+  std::vector<NumberedBatch> remembered;
 };
 
 /// Reports producers-at-odds if one of the last five batches of a producer's last epoch is not
@@ -52,7 +53,8 @@ struct ProducersSnapshot {
 std::vector<Finding> check_producers(const ProducersSnapshot& snapshot);
 
 /// Reports known-batch-refused if `node` remembers a batch that it has refused as out of order.
-std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition, const NumberedBatch& refused,
+std::optional<Finding> check_refusal(std::int32_t node, const Subject& partition,
+                                     const NumberedBatch& refused,
                                      std::span<const NumberedBatch> remembered);
 
 }  // namespace faultline::checkers

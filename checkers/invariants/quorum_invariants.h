@@ -28,13 +28,17 @@ struct QuorumSnapshot {
   std::uint64_t incarnation = 0;  // This number increases when the node restarts.
   std::int64_t term = 0;
   bool leader = false;
-  std::int64_t first_index = 1;  // The index of entries.front().
-  std::int64_t commit_index = 0;  // The index of the last committed entry.
+  std::int64_t first_index = 1;        // The index of entries.front().
+  std::int64_t commit_index = 0;       // The index of the last committed entry.
   std::vector<EntrySnapshot> entries;  // The entries, in index order and without gaps.
 
-  std::int64_t last_index() const { return first_index + static_cast<std::int64_t>(entries.size()) - 1; }
+  std::int64_t last_index() const {
+    return first_index + static_cast<std::int64_t>(entries.size()) - 1;
+  }
   bool has(std::int64_t index) const { return index >= first_index && index <= last_index(); }
-  const EntrySnapshot& at(std::int64_t index) const { return entries[static_cast<std::size_t>(index - first_index)]; }
+  const EntrySnapshot& at(std::int64_t index) const {
+    return entries[static_cast<std::size_t>(index - first_index)];
+  }
 };
 
 /// Checks the invariants of one moment. Two logs that have an entry with the same index and term
@@ -48,7 +52,8 @@ std::vector<Finding> check_quorum(std::span<const QuorumSnapshot> nodes);
 /// change.
 ///
 /// Requires: the same node; `before` was taken first.
-std::vector<Finding> check_quorum_progress(const QuorumSnapshot& before, const QuorumSnapshot& after);
+std::vector<Finding> check_quorum_progress(const QuorumSnapshot& before,
+                                           const QuorumSnapshot& after);
 
 /// Election safety over a whole run: a term has one leader.
 class ElectionWatch {

@@ -23,8 +23,8 @@ struct DurableMarks {
 /// Checks that the log start and the durable end do not decrease from the end of one process to the
 /// start of the next, and that durable records keep their leader epochs. This applies only to disks
 /// that keep their guarantees.
-std::vector<Finding> check_restart(std::int32_t node, const Subject& partition, const DurableMarks& before,
-                                   const DurableMarks& after);
+std::vector<Finding> check_restart(std::int32_t node, const Subject& partition,
+                                   const DurableMarks& before, const DurableMarks& after);
 
 /// Returns the finding for a recovery that refuses a log, and so loses all of it. This too applies
 /// only to such disks.

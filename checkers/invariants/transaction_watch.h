@@ -46,12 +46,14 @@ class TransactionWatch {
   static constexpr Duration timeout_slack = 500ms;
 
   /// Call this while the whole cluster is up and no fault is active.
-  std::vector<Finding> observe_stability(Time now, std::span<const CoordinatedTransaction> coordinated);
+  std::vector<Finding> observe_stability(Time now,
+                                         std::span<const CoordinatedTransaction> coordinated);
   /// Call this at all other times. It restarts the timers.
   void observe_failure_reason() { first_seen_.clear(); }
 
  private:
-  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;  // The key consists of the producer, the transaction's start and its phase.
+  /// The key consists of the producer, the transaction's start and its phase.
+  std::map<std::tuple<std::int64_t, std::int64_t, bool>, Time> first_seen_;
 };
 
 }  // namespace faultline::checkers

@@ -1,9 +1,10 @@
 // Checks each promise between the voters of a quorum in the step in which it is made (Ongaro 2014,
 // sections 5.2 and 5.4).
 //
-// Two leaders in a term, or a leader without something that is committed, need an unlucky moment on top of the mistake that
-// allows them. The mistakes themselves are made much more often: a second vote in a term, a vote for a log that ends too early,
-// an entry that a leader calls committed before a majority has it on its disks.
+// Two leaders in a term, or a leader without something that is committed, need an unlucky moment on
+// top of the mistake that allows them. The mistakes themselves are made much more often: a second
+// vote in a term, a vote for a log that ends too early, an entry that a leader calls committed
+// before a majority has it on its disks.
 #pragma once
 
 #include <compare>
@@ -38,18 +39,22 @@ struct LogPosition {
 std::vector<Finding> check_vote_told(const Elector& voter, std::int64_t term, bool durable);
 /// `leader` appends a change of voters in `term`, while its log is committed up to `committed` and
 /// has `open_changes` other changes after that position.
-std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term, const LogPosition& committed,
-                                        std::int64_t open_changes);
+std::vector<Finding> check_voter_change(const Elector& leader, std::int64_t term,
+                                        const LogPosition& committed, std::int64_t open_changes);
 
 /// Checks votes and commits over a whole run.
 class VoteWatch {
  public:
   /// `candidate` has raised the term to stand for election, with a log that ends at `last`.
-  void stands(const Elector& candidate, std::int64_t term, const LogPosition& last) { stood_[{term, candidate}] = last; }
+  void stands(const Elector& candidate, std::int64_t term, const LogPosition& last) {
+    stood_[{term, candidate}] = last;
+  }
   /// `voter`, whose log ends at `last`, has decided to vote for another node. Checks that the
   /// candidate's log is not older than the voter's.
-  std::vector<Finding> decides(const Elector& voter, std::int64_t term, const Elector& candidate, const LogPosition& last) const;
-  /// `voter` has told another node which candidate it votes for in `term`: it must not vote for another one from then on.
+  std::vector<Finding> decides(const Elector& voter, std::int64_t term, const Elector& candidate,
+                               const LogPosition& last) const;
+  /// `voter` has told another node which candidate it votes for in `term`: it must not vote for
+  /// another one from then on.
   std::vector<Finding> promises(const Elector& voter, std::int64_t term, const Elector& candidate);
 
   /// Records that the log of `holder` is on disk up to `end`.
@@ -63,9 +68,12 @@ class VoteWatch {
  private:
   bool has(const Elector& holder, const LogPosition& end) const;
 
-  std::map<std::pair<std::int64_t, Elector>, LogPosition> stood_;  // The log end of each candidate, keyed by term and candidate.
-  std::map<std::pair<std::int64_t, Elector>, Elector> votes_;  // The candidate that received each vote, keyed by term and voter.
-  std::map<Elector, std::map<std::int64_t, std::int64_t>> durable_;  // For each voter and term, the last durable index while the voter's log ended in that term.
+  /// The log end of each candidate, keyed by term and candidate.
+  std::map<std::pair<std::int64_t, Elector>, LogPosition> stood_;
+  /// The candidate that received each vote, keyed by term and voter.
+  std::map<std::pair<std::int64_t, Elector>, Elector> votes_;
+  /// For each voter and term, the last durable index while the voter's log ended in that term.
+  std::map<Elector, std::map<std::int64_t, std::int64_t>> durable_;
 };
 
 }  // namespace faultline::checkers

@@ -80,11 +80,14 @@ checkers::Vacuity measure(const TransactionHistory& history) {
       vacuity.polls += operation.is_write() ? 0 : 1;
       if (!ok) continue;
       vacuity.acknowledged += operation.is_write() ? 1 : 0;
-      if (operation.function() != Function::read_list && operation.function() != Function::read_register) continue;
+      if (operation.function() != Function::read_list &&
+          operation.function() != Function::read_register)
+        continue;
       ++vacuity.ok_polls;
       read[operation.key().value()] = true;
       if (operation.function() == Function::read_list) vacuity.records_read += operation.count;
-      if (operation.function() == Function::read_register && operation.value() != nil) ++vacuity.records_read;
+      if (operation.function() == Function::read_register && operation.value() != nil)
+        ++vacuity.records_read;
     }
   }
 
@@ -100,7 +103,9 @@ struct Versions {
   std::optional<ListVersions> lists;
   std::optional<RegisterVersions> registers;
 
-  void add_edges(EdgeList& edges) const { lists ? lists->add_edges(edges) : registers->add_edges(edges); }
+  void add_edges(EdgeList& edges) const {
+    lists ? lists->add_edges(edges) : registers->add_edges(edges);
+  }
   Evidence evidence(std::uint32_t from, std::uint32_t to, EdgeKind kind) const {
     return lists ? lists->evidence(from, to, kind) : registers->evidence(from, to, kind);
   }
@@ -117,7 +122,8 @@ class Check {
   TransactionVerdict run() && {
     WriteIndex writes(history_, options_.workload);
     if (writes.unusable_keys() != 0) {
-      doubt(std::to_string(writes.unusable_keys()) + " keys could not be checked: " + writes.flaw());
+      doubt(std::to_string(writes.unusable_keys()) +
+            " keys could not be checked: " + writes.flaw());
     }
     analyse(writes);
     return conclude();
@@ -152,12 +158,14 @@ class Check {
 
   // This search runs only if no other failure was found, so that a direct violation of an axiom is
   // reported under its own name.
-  void search_forced(const WriteIndex& writes, RegisterVersions& registers, const Versions& versions,
-                     const RegisterReads& reads) {
-    const bool forces = proscribes(options_.level, anomaly::read_atomic_cycle) &&
-                        proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none));
+  void search_forced(const WriteIndex& writes, RegisterVersions& registers,
+                     const Versions& versions, const RegisterReads& reads) {
+    const bool forces =
+        proscribes(options_.level, anomaly::read_atomic_cycle) &&
+        proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none));
     if (!forces || found_.has_failure() || out_of_budget()) return;
-    const std::vector<VersionOrder> orders = forced_versions(history_, writes, reads, options_.level, options_.out_of_budget);
+    const std::vector<VersionOrder> orders =
+        forced_versions(history_, writes, reads, options_.level, options_.out_of_budget);
     const bool news = registers.learn(orders, found_);
     if (!out_of_budget() && news) search_cycles(versions, reads.effective, Report::failures);
   }
@@ -166,19 +174,25 @@ class Check {
   // allow G-single and are above read committed.
   void search_visibility(const WriteIndex& writes, const Versions& versions, RegisterReads& reads) {
     const bool lists = versions.lists.has_value();
-    const bool asked = proscribes(options_.level, lists ? anomaly::read_atomic_cycle : anomaly::read_committed_cycle);
-    if (!asked || (lists && proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none)))) return;
+    const bool asked = proscribes(
+        options_.level, lists ? anomaly::read_atomic_cycle : anomaly::read_committed_cycle);
+    if (!asked ||
+        (lists && proscribes(options_.level, cycle_name(CycleKind::g_single, OrderKind::none))))
+      return;
     if (lists) reads.touches = appends_by_transaction(history_, reads.effective);
     const VisibilityQuestion question{
         .level = options_.level,
         .versions_known = lists,
         .add_versions = [&](EdgeList& edges) { versions.add_edges(edges); },
-        .evidence = [&](std::uint32_t from, std::uint32_t to, EdgeKind kind) { return versions.evidence(from, to, kind); },
+        .evidence = [&](std::uint32_t from, std::uint32_t to,
+                        EdgeKind kind) { return versions.evidence(from, to, kind); },
         .out_of_budget = options_.out_of_budget};
     switch (check_visibility(history_, writes, reads, question, found_, cycles_)) {
       case VisibilityOutcome::decided: return;
-      case VisibilityOutcome::too_many_sessions: return doubt("the history has too many sessions to decide causal consistency");
-      case VisibilityOutcome::out_of_budget: return doubt("the budget was used up before the axioms of visibility were decided");
+      case VisibilityOutcome::too_many_sessions:
+        return doubt("the history has too many sessions to decide causal consistency");
+      case VisibilityOutcome::out_of_budget:
+        return doubt("the budget was used up before the axioms of visibility were decided");
     }
   }
 
@@ -202,13 +216,15 @@ class Check {
     edges.build(graph);
     edges = EdgeList();
 
-    const ComponentSearch::Options search{.order = order,
-                                          .wants_cycle = [this](CycleKind kind, OrderKind o) { return wants_cycle(kind, o); },
-                                          .out_of_budget = &options_.out_of_budget};
+    const ComponentSearch::Options search{
+        .order = order,
+        .wants_cycle = [this](CycleKind kind, OrderKind o) { return wants_cycle(kind, o); },
+        .out_of_budget = &options_.out_of_budget};
     const CyclesResult result = find_cycles(history_, graph, data_nodes, search);
     if (result.stopped) doubt("the budget was used up before all cycles were looked for");
     if (result.undecided != 0) {
-      doubt(std::to_string(result.undecided) + " components of the graph were too large to be searched for every kind of cycle");
+      doubt(std::to_string(result.undecided) +
+            " components of the graph were too large to be searched for every kind of cycle");
     }
 
     for (const ComponentCycle& cycle : result.cycles) report(cycle, versions, what);
@@ -220,7 +236,8 @@ class Check {
   }
 
   void report(const ComponentCycle& component_cycle, const Versions& versions, Report what) {
-    const std::string name = cycle_name(component_cycle.cycle_class.kind, component_cycle.cycle_class.order);
+    const std::string name =
+        cycle_name(component_cycle.cycle_class.kind, component_cycle.cycle_class.order);
     if (what == Report::failures && found_.is_tolerated(name)) return;
     found_.add(name, [&] {
       Cycle cycle;
@@ -233,7 +250,9 @@ class Check {
       }
 
       prove(cycle, versions);
-      Finding finding{.witness = {}, .sentence = cycle_text(history_, cycle), .cycle = cycle_nodes(history_, cycle)};
+      Finding finding{.witness = {},
+                      .sentence = cycle_text(history_, cycle),
+                      .cycle = cycle_nodes(history_, cycle)};
       for (const CycleStep& step : cycle.steps) finding.witness.push_back(step.transaction);
       if (!component_cycle.shortest) finding.sentence += " (There may be a shorter one.)";
       cycles_.push_back(std::move(cycle));
@@ -245,23 +264,26 @@ class Check {
     for (std::size_t i = 0; i < cycle.steps.size(); ++i) {
       CycleStep& step = cycle.steps[i];
       const std::size_t next = i + 1 == cycle.steps.size() ? 0 : i + 1;
-      const Evidence evidence =
-          versions.evidence(step.transaction, cycle.steps[next].transaction, static_cast<EdgeKind>(step.dependency));
+      const Evidence evidence = versions.evidence(step.transaction, cycle.steps[next].transaction,
+                                                  static_cast<EdgeKind>(step.dependency));
       step.key = evidence.key;
       step.value = evidence.older;
       step.newer = evidence.newer;
-      step.text = sentence(step, cycle.steps[next].transaction, "T" + std::to_string(i + 1), "T" + std::to_string(next + 1));
+      step.text = sentence(step, cycle.steps[next].transaction, "T" + std::to_string(i + 1),
+                           "T" + std::to_string(next + 1));
     }
   }
 
-  std::string sentence(const CycleStep& step, std::uint32_t other, const std::string& a, const std::string& b) const {
+  std::string sentence(const CycleStep& step, std::uint32_t other, const std::string& a,
+                       const std::string& b) const {
     const Transaction& from = history_.transactions[step.transaction];
     if (step.dependency == Dependency::process) {
-      return a + " ended before " + b + " began in the same process " + std::to_string(from.process);
+      return a + " ended before " + b + " began in the same process " +
+             std::to_string(from.process);
     }
     if (step.dependency == Dependency::realtime) {
-      return a + " ended (event " + std::to_string(from.completion_index) + ") before " + b + " began (event " +
-             std::to_string(history_.transactions[other].invoke_index) + ")";
+      return a + " ended (event " + std::to_string(from.completion_index) + ") before " + b +
+             " began (event " + std::to_string(history_.transactions[other].invoke_index) + ")";
     }
 
     const std::string key(history_.key_name(step.key));
@@ -270,22 +292,27 @@ class Check {
     const bool lists = options_.workload == Workload::list_append;
     switch (step.dependency) {
       case Dependency::ww:
-        return lists ? a + " appended " + value + " to " + key + ", and " + b + " appended " + newer + " after it"
-                     : a + " wrote " + value + " to " + key + ", and " + b + " replaced it by " + newer;
+        return lists ? a + " appended " + value + " to " + key + ", and " + b + " appended " +
+                           newer + " after it"
+                     : a + " wrote " + value + " to " + key + ", and " + b + " replaced it by " +
+                           newer;
       case Dependency::wr:
-        return lists ? b + " read " + key + " with " + value + " at its end, which " + a + " appended"
-                     : b + " read " + value + " from " + key + ", which " + a + " wrote";
+        return lists
+                   ? b + " read " + key + " with " + value + " at its end, which " + a + " appended"
+                   : b + " read " + value + " from " + key + ", which " + a + " wrote";
       default: break;
     }
 
     if (step.value == nil && history_.initial_of(step.key) != nil) {
-      return a + " read the initial " + history_.version_text(step.key, nil) + " from " + key + ", which " + b + " replaced by " +
-             newer;
+      return a + " read the initial " + history_.version_text(step.key, nil) + " from " + key +
+             ", which " + b + " replaced by " + newer;
     }
     if (step.value == nil) {
-      return a + " found nothing in " + key + (lists ? ", to which " + b + " appended " : ", to which " + b + " wrote ") + newer;
+      return a + " found nothing in " + key +
+             (lists ? ", to which " + b + " appended " : ", to which " + b + " wrote ") + newer;
     }
-    return lists ? a + " read " + key + " up to " + value + " and not yet " + newer + ", which " + b + " appended"
+    return lists ? a + " read " + key + " up to " + value + " and not yet " + newer + ", which " +
+                       b + " appended"
                  : a + " read " + value + " from " + key + ", which " + b + " replaced by " + newer;
   }
 
@@ -307,7 +334,8 @@ class Check {
     if (found_.has_failure()) verdict.outcome = Verdict::Outcome::invalid;
     std::move(found_).into(verdict);
     for (const std::string& doubt : doubts_) {
-      if (verdict.outcome == Verdict::Outcome::unknown) verdict.reason += (verdict.reason.empty() ? "" : "; ") + doubt;
+      if (verdict.outcome == Verdict::Outcome::unknown)
+        verdict.reason += (verdict.reason.empty() ? "" : "; ") + doubt;
     }
 
     verdict.vacuity = measure(history_);
@@ -330,22 +358,29 @@ class Check {
   const std::vector<std::string> tolerated_;
   FindingList found_;
   std::vector<Cycle> cycles_;
-  std::array<std::uint32_t, cycle_kinds.size() * order_kinds.size()> shown_{};  // The number of examples requested for each kind of cycle.
+  // The number of examples requested for each kind of cycle.
+  std::array<std::uint32_t, cycle_kinds.size() * order_kinds.size()> shown_{};
   std::uint64_t acknowledged_read_ = 0;
   std::vector<std::string> doubts_;
 };
 
 // This final check runs only if no anomaly that the level proscribes was found.
-void search_executions(const TransactionHistory& history, const TransactionOptions& options, TransactionVerdict& result) {
+void search_executions(const TransactionHistory& history, const TransactionOptions& options,
+                       TransactionVerdict& result) {
   Verdict& verdict = result.verdict;
-  const auto proscribed = [&](const checkers::AnomalyCount& count) { return proscribes(options.level, count.anomaly); };
-  if (verdict.outcome != Verdict::Outcome::valid || std::ranges::any_of(verdict.counts, proscribed)) return;
+  const auto proscribed = [&](const checkers::AnomalyCount& count) {
+    return proscribes(options.level, count.anomaly);
+  };
+  if (verdict.outcome != Verdict::Outcome::valid || std::ranges::any_of(verdict.counts, proscribed))
+    return;
   std::optional<Finding> finding = refute_executions(history, options.level);
   if (!finding) return;
   finding->anomaly = no_commit_order;
-  finding->failure = std::ranges::find(options.tolerated, no_commit_order) == options.tolerated.end();
+  finding->failure =
+      std::ranges::find(options.tolerated, no_commit_order) == options.tolerated.end();
   if (finding->failure) verdict.outcome = Verdict::Outcome::invalid;
-  verdict.counts.insert(verdict.counts.begin(), checkers::AnomalyCount{finding->anomaly, finding->failure, 1});
+  verdict.counts.insert(verdict.counts.begin(),
+                        checkers::AnomalyCount{finding->anomaly, finding->failure, 1});
   verdict.findings.insert(verdict.findings.begin(), std::move(*finding));
   result.ruled_out = {options.level};
 }
@@ -353,14 +388,17 @@ void search_executions(const TransactionHistory& history, const TransactionOptio
 }  // namespace
 
 std::string_view to_string(Dependency dependency) {
-  constexpr std::array<std::string_view, 6> names{"ww", "wr", "rw", "process", "realtime", "commit"};
+  constexpr std::array<std::string_view, 6> names{"ww",      "wr",       "rw",
+                                                  "process", "realtime", "commit"};
   return names[static_cast<std::size_t>(dependency)];
 }
 
 // Each assumption says that some read is not stale. A stale read closes a cycle with one
 // anti-dependency, so a level that allows such a cycle does not justify the assumption.
 RegisterOrders orders_implied_by(ConsistencyLevel level) {
-  const auto forbids_stale_reads = [&](OrderKind order) { return proscribes(level, cycle_name(CycleKind::g_single, order)); };
+  const auto forbids_stale_reads = [&](OrderKind order) {
+    return proscribes(level, cycle_name(CycleKind::g_single, order));
+  };
   return {.sequential_keys = forbids_stale_reads(OrderKind::process),
           .linearizable_keys = forbids_stale_reads(OrderKind::realtime),
           .writes_follow_reads = forbids_stale_reads(OrderKind::none)};
@@ -377,19 +415,22 @@ std::vector<std::string> all_anomalies() {
 TransactionVerdict check_level(const TransactionHistory& history, TransactionOptions options) {
   TransactionVerdict plain = check_transactions(history, options);
   options.register_orders = orders_implied_by(options.level);
-  const bool promises_more = options.workload == Workload::rw_register && options.register_orders.writes_follow_reads;
+  const bool promises_more =
+      options.workload == Workload::rw_register && options.register_orders.writes_follow_reads;
   if (!promises_more || plain.verdict.outcome == Verdict::Outcome::invalid) return plain;
   TransactionVerdict assumed = check_transactions(history, options);
-  const bool broken = std::ranges::any_of(assumed.verdict.counts, [&](const checkers::AnomalyCount& count) {
-    return proscribes(options.level, count.anomaly) && plain.verdict.count(count.anomaly) == 0;
-  });
+  const bool broken =
+      std::ranges::any_of(assumed.verdict.counts, [&](const checkers::AnomalyCount& count) {
+        return proscribes(options.level, count.anomaly) && plain.verdict.count(count.anomaly) == 0;
+      });
   assumed.ruled_out = broken ? std::vector{options.level} : plain.ruled_out;
   // Repeatable read allows `internal`: its transactions have no snapshot.
   if (proscribes(options.level, anomaly::internal)) search_executions(history, options, assumed);
   return assumed;
 }
 
-TransactionVerdict check_transactions(const TransactionHistory& history, const TransactionOptions& options) {
+TransactionVerdict check_transactions(const TransactionHistory& history,
+                                      const TransactionOptions& options) {
   return Check(history, options).run();
 }
 

@@ -24,9 +24,12 @@ namespace faultline::transactions {
 /// Assumptions about single keys that help to infer the order of a register's versions. Lists do
 /// not need them.
 struct RegisterOrders {
-  bool sequential_keys = false;  // A process never reads or writes an older version of a key than it did before.
-  bool linearizable_keys = false;  // A write that ended before another write began has the older version.
-  bool writes_follow_reads = false;  // A transaction that reads a key and then writes the key overwrites the version that it read.
+  /// A process never reads or writes an older version of a key than it did before.
+  bool sequential_keys = false;
+  /// A write that ended before another write began has the older version.
+  bool linearizable_keys = false;
+  /// A transaction that reads a key and then writes the key overwrites the version that it read.
+  bool writes_follow_reads = false;
 };
 
 /// Returns the guarantees that `level` itself gives for single keys.
@@ -36,7 +39,8 @@ struct TransactionOptions {
   Workload workload = Workload::list_append;
   ConsistencyLevel level = ConsistencyLevel::strict_serializable;
   RegisterOrders register_orders;
-  std::vector<std::string> tolerated{};  // The anomalies that do not count as failures, although the level proscribes them.
+  /// The anomalies that do not count as failures, although the level proscribes them.
+  std::vector<std::string> tolerated{};
   std::uint32_t findings_per_anomaly = 8;
   /// Called before each pass over the history, and periodically during long passes. If it returns
   /// true, the check ends and everything undecided is `unknown`. An empty function means no limit.
@@ -57,10 +61,14 @@ struct CycleStep {
   std::uint32_t transaction = 0;  // In a visibility cycle, this field may also be initial_state.
   Dependency dependency = Dependency::ww;
   Key key;  // The key is set for ww, wr, rw and commit edges.
-  Value value{0};  // For ww and rw edges, this is the older version, where nil means the initial version. For wr edges, it is the version that was written and read.
+  /// For ww and rw edges, this is the older version, where nil means the initial version. For wr
+  /// edges, it is the version that was written and read.
+  Value value{0};
   Value newer{0};  // For ww and rw edges, this is the version that replaced `value`.
-  std::uint32_t reader = 0;  // For commit edges, this is the transaction that could see this step's transaction, but read `key` from the next step's transaction.
-  std::string text;          // "T1 appended 3 to x before T2 appended 4"
+  /// For commit edges, this is the transaction that could see this step's transaction, but read
+  /// `key` from the next step's transaction.
+  std::uint32_t reader = 0;
+  std::string text;  // "T1 appended 3 to x before T2 appended 4"
 };
 
 struct Cycle {
@@ -80,7 +88,8 @@ struct TransactionVerdict {
 /// Checks `history`. Every history gets a verdict. A history that breaks the rules of its workload
 /// (a value written twice, an append among registers) is `unknown`, unless it is invalid regardless
 /// of what those operations mean.
-TransactionVerdict check_transactions(const TransactionHistory& history, const TransactionOptions& options);
+TransactionVerdict check_transactions(const TransactionHistory& history,
+                                      const TransactionOptions& options);
 
 /// Like check_transactions(), but uses every guarantee of the level. Registers are checked first
 /// without assumptions, and then with orders_implied_by() the level. An anomaly that only the

@@ -16,8 +16,8 @@ constexpr std::size_t word_bits = 64;
 
 }  // namespace
 
-ComponentSearch::ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes,
-                                 Options options)
+ComponentSearch::ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph,
+                                 std::uint32_t data_nodes, Options options)
     : history_(history),
       graph_(graph),
       data_nodes_(data_nodes),
@@ -33,7 +33,8 @@ std::vector<ComponentCycle> ComponentSearch::run(std::span<const std::uint32_t> 
     if (order > options_.order) break;
     split(order);
     for (const CycleKind kind : cycle_kinds) find_kind(kind, order);
-    for (std::uint32_t node = 0; node < transactions_; ++node) found_[node] = parts_.found[parts_.of[node]];
+    for (std::uint32_t node = 0; node < transactions_; ++node)
+      found_[node] = parts_.found[parts_.of[node]];
   }
   return std::exchange(cycles_, {});
 }
@@ -52,7 +53,8 @@ void ComponentSearch::build_local(std::span<const std::uint32_t> members) {
   for (std::uint32_t local = 0; local < members_.size(); ++local) {
     for (const Edge edge : graph_.edges_of(members_[local])) {
       const std::uint32_t target = edge.target() < data_nodes_ ? local_of_[edge.target()] : no_node;
-      if (target != no_node && edge.is_in(data_edges | relay_edges)) edges_.add(local, target, edge.kind());
+      if (target != no_node && edge.is_in(data_edges | relay_edges))
+        edges_.add(local, target, edge.kind());
     }
   }
   for (const std::uint32_t node : members_) local_of_[node] = no_node;
@@ -73,10 +75,12 @@ void ComponentSearch::add_order(OrderKind order) {
     const Transaction& t = history_.transactions[members_[local]];
     const std::int32_t process = by_process ? t.process : 0;
     events_.push_back({process, t.invoke_index, local, false});
-    if (t.outcome == checkers::Outcome::ok) events_.push_back({process, t.completion_index, local, true});
+    if (t.outcome == checkers::Outcome::ok)
+      events_.push_back({process, t.completion_index, local, true});
   }
-  std::sort(events_.begin(), events_.end(),
-            [](const Event& a, const Event& b) { return std::tie(a.process, a.index) < std::tie(b.process, b.index); });
+  std::sort(events_.begin(), events_.end(), [](const Event& a, const Event& b) {
+    return std::tie(a.process, a.index) < std::tie(b.process, b.index);
+  });
 
   for (std::size_t i = 0; i < events_.size();) {
     OrderChain chain(edges_, by_process ? EdgeKind::process : EdgeKind::realtime);
@@ -111,10 +115,11 @@ bool ComponentSearch::open_part(std::uint32_t node, CycleKind kind) const {
 }
 
 // Returns whether an edge of `kinds` leads from `node` to a node with the same label.
-bool ComponentSearch::leads(const DependencyGraph& graph, std::span<const std::uint32_t> label, std::uint32_t node,
-                            KindSet kinds) const {
+bool ComponentSearch::leads(const DependencyGraph& graph, std::span<const std::uint32_t> label,
+                            std::uint32_t node, KindSet kinds) const {
   const auto edges = graph.edges_of(node);
-  return std::any_of(edges.begin(), edges.end(), [&](Edge e) { return e.is_in(kinds) && label[e.target()] == label[node]; });
+  return std::any_of(edges.begin(), edges.end(),
+                     [&](Edge e) { return e.is_in(kinds) && label[e.target()] == label[node]; });
 }
 
 void ComponentSearch::find_kind(CycleKind kind, OrderKind order) {
@@ -124,22 +129,31 @@ void ComponentSearch::find_kind(CycleKind kind, OrderKind order) {
   const KindSet free = order_edges(order) | relay_edges;
   switch (kind) {
     case CycleKind::g0: return find_in_components(kind, order, ww_edges, ww_edges | free);
-    case CycleKind::g1c: return find_in_components(kind, order, wr_edges, ww_edges | wr_edges | free);
+    case CycleKind::g1c:
+      return find_in_components(kind, order, wr_edges, ww_edges | wr_edges | free);
     case CycleKind::g_single: return find_single(order);
     case CycleKind::g_nonadjacent: return find_nonadjacent(order);
     case CycleKind::g2_item: return find_in_components(kind, order, rw_edges, data_edges | free);
   }
 }
 
-void ComponentSearch::find_in_components(CycleKind kind, OrderKind order, KindSet first, KindSet rest) {
+void ComponentSearch::find_in_components(CycleKind kind, OrderKind order, KindSet first,
+                                         KindSet rest) {
   find_components(
       local_, component_, work_, [](std::uint32_t) { return true; },
-      [&](std::uint32_t from, Edge e) { return e.is_in(rest) && parts_.of[from] == parts_.of[e.target()]; });
+      [&](std::uint32_t from, Edge e) {
+        return e.is_in(rest) && parts_.of[from] == parts_.of[e.target()];
+      });
   std::vector<std::uint32_t> starts;
   for (std::uint32_t node = 0; node < transactions_; ++node) {
     if (open_part(node, kind) && leads(local_, component_, node, first)) starts.push_back(node);
   }
-  report(kind, order, starts, {.graph = local_, .label = component_, .first_relay = transactions_, .first = first, .rest = rest},
+  report(kind, order, starts,
+         {.graph = local_,
+          .label = component_,
+          .first_relay = transactions_,
+          .first = first,
+          .rest = rest},
          1);
 }
 
@@ -147,19 +161,28 @@ void ComponentSearch::find_single(OrderKind order) {
   const KindSet rest = ww_edges | wr_edges | order_edges(order) | relay_edges;
   std::vector<std::uint32_t> sources;
   for (std::uint32_t node = 0; node < transactions_; ++node) {
-    if (open_part(node, CycleKind::g_single) && leads(local_, parts_.of, node, rw_edges)) sources.push_back(node);
+    if (open_part(node, CycleKind::g_single) && leads(local_, parts_.of, node, rw_edges))
+      sources.push_back(node);
   }
   std::vector<std::uint32_t> closing;
   if (!closes(sources, rest, closing)) undecided_ = true;
   report(CycleKind::g_single, order, closing,
-         {.graph = local_, .label = parts_.of, .first_relay = transactions_, .first = rw_edges, .rest = rest}, 1);
+         {.graph = local_,
+          .label = parts_.of,
+          .first_relay = transactions_,
+          .first = rw_edges,
+          .rest = rest},
+         1);
 }
 
 // Collects each source that can be reached from one of its own rw successors over edges of `rest`.
 // Returns false if the search reached its limit before it finished.
-bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet rest, std::vector<std::uint32_t>& closing) {
+bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet rest,
+                             std::vector<std::uint32_t>& closing) {
   if (sources.empty()) return true;
-  const auto inside = [&](std::uint32_t from, Edge e) { return parts_.of[from] == parts_.of[e.target()]; };
+  const auto inside = [&](std::uint32_t from, Edge e) {
+    return parts_.of[from] == parts_.of[e.target()];
+  };
   const std::uint32_t count = find_components(
       local_, component_, work_, [](std::uint32_t) { return true; },
       [&](std::uint32_t from, Edge e) { return e.is_in(rest) && inside(from, e); });
@@ -168,20 +191,23 @@ bool ComponentSearch::closes(std::span<const std::uint32_t> sources, KindSet res
   // every node after all its predecessors.
   by_component_.resize(local_.node_count());
   for (std::uint32_t i = 0; i < by_component_.size(); ++i) by_component_[i] = i;
-  std::sort(by_component_.begin(), by_component_.end(),
-            [this](std::uint32_t a, std::uint32_t b) { return std::tie(component_[b], a) < std::tie(component_[a], b); });
+  std::sort(by_component_.begin(), by_component_.end(), [this](std::uint32_t a, std::uint32_t b) {
+    return std::tie(component_[b], a) < std::tie(component_[a], b);
+  });
 
   std::uint64_t left = reach_edges_max;
   for (std::size_t begin = 0; begin < sources.size(); begin += word_bits) {
     if (left < local_.edge_count()) return false;
-    if (options_.out_of_budget != nullptr && *options_.out_of_budget && (*options_.out_of_budget)()) return false;
+    if (options_.out_of_budget != nullptr && *options_.out_of_budget && (*options_.out_of_budget)())
+      return false;
     left -= local_.edge_count();
 
     const auto batch = sources.subspan(begin, std::min(word_bits, sources.size() - begin));
     bits_.assign(count, 0);
     for (std::size_t i = 0; i < batch.size(); ++i) {
       for (const Edge e : local_.edges_of(batch[i])) {
-        if (e.is_in(rw_edges) && inside(batch[i], e)) bits_[component_[e.target()]] |= std::uint64_t{1} << i;
+        if (e.is_in(rw_edges) && inside(batch[i], e))
+          bits_[component_[e.target()]] |= std::uint64_t{1} << i;
       }
     }
 
@@ -227,10 +253,14 @@ void ComponentSearch::build_product(OrderKind order) {
 
 void ComponentSearch::find_nonadjacent(OrderKind order) {
   build_product(order);
-  find_components(product_, component_, work_, [](std::uint32_t) { return true; }, [](std::uint32_t, Edge) { return true; });
+  find_components(
+      product_, component_, work_, [](std::uint32_t) { return true; },
+      [](std::uint32_t, Edge) { return true; });
   std::vector<std::uint32_t> starts;
   for (std::uint32_t node = 0; node < transactions_; ++node) {
-    if (open_part(node, CycleKind::g_nonadjacent) && leads(product_, component_, 2 * node, rw_edges)) starts.push_back(2 * node);
+    if (open_part(node, CycleKind::g_nonadjacent) &&
+        leads(product_, component_, 2 * node, rw_edges))
+      starts.push_back(2 * node);
   }
   report(CycleKind::g_nonadjacent, order, starts,
          {.graph = product_,
@@ -244,8 +274,8 @@ void ComponentSearch::find_nonadjacent(OrderKind order) {
 
 // Every part that contains a start node has a cycle. This function searches the parts for a
 // shortest cycle until the caller has enough examples.
-void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts, CycleQuery query,
-                             std::uint32_t scale) {
+void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts,
+                             CycleQuery query, std::uint32_t scale) {
   std::vector<std::pair<std::uint32_t, std::uint32_t>> by_part;
   by_part.reserve(starts.size());
   for (const std::uint32_t start : starts) by_part.emplace_back(parts_.of[start / scale], start);
@@ -263,7 +293,8 @@ void ComponentSearch::report(CycleKind kind, OrderKind order, std::span<const st
     ComponentCycle& cycle = cycles_.emplace_back();
     cycle.cycle_class = {kind, order};
     if (!options_.wants_cycle(kind, order)) continue;
-    for (const auto& step : shortest_.find(query, group)) cycle.edges.push_back({members_[step.node / scale], step.edge});
+    for (const auto& step : shortest_.find(query, group))
+      cycle.edges.push_back({members_[step.node / scale], step.edge});
     cycle.shortest = shortest_.exhaustive();
     if (!cycle.edges.empty()) cycle.cycle_class = classify(cycle.edges);
   }

@@ -7,10 +7,12 @@
 // general a hard problem:
 //
 //   G0, G1c        an edge of the wanted kind inside a component of the edges allowed
-//   G-single       a transaction that its own rw successors reach without another rw: bit-parallel, 64 at a time
-//   G-nonadjacent  a component of the graph of (transaction, came here by rw), in which no rw follows an rw. Where there is no
-//                  G0, G1c or G-single, a shortest cycle there visits no transaction twice, since either half of such a cycle
-//                  would be one as well
+//   G-single       a transaction that its own rw successors reach without another rw: bit-parallel,
+//                  64 at a time
+//   G-nonadjacent  a component of the graph of (transaction, came here by rw), in which no rw
+//                  follows an rw. Where there is no G0, G1c or G-single, a shortest cycle there
+//                  visits no transaction twice, since either half of such a cycle would be one as
+//                  well
 //   G2-item        whatever is left
 #pragma once
 
@@ -29,19 +31,21 @@ namespace faultline::transactions {
 struct ComponentCycle {
   CycleClass cycle_class;
   std::vector<CycleEdge> edges;  // The list is empty if the caller did not ask for an example.
-  bool shortest = true;  // Whether the search has proven that no shorter cycle exists.
+  bool shortest = true;          // Whether the search has proven that no shorter cycle exists.
 };
 
 class ComponentSearch {
  public:
   struct Options {
     OrderKind order = OrderKind::realtime;  // The strongest kind of order to consider.
-    std::function<bool(CycleKind, OrderKind)> wants_cycle;  // Returns whether to search for an example. Otherwise it is enough to know that a cycle exists.
+    // Returns whether to search for an example. Otherwise it is enough to know that a cycle exists.
+    std::function<bool(CycleKind, OrderKind)> wants_cycle;
     const std::function<bool()>* out_of_budget = nullptr;
   };
 
   /// Ignores the ordering edges of `graph`, and its nodes from index `data_nodes` on.
-  ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes, Options options);
+  ComponentSearch(const TransactionHistory& history, const DependencyGraph& graph,
+                  std::uint32_t data_nodes, Options options);
 
   /// Returns the cycles among `members`, which lists a strongly connected component in ascending
   /// order.
@@ -58,9 +62,10 @@ class ComponentSearch {
   };
   // The strongly connected components over the edges that one stage allows.
   struct Parts {
-    std::vector<std::uint32_t> of;  // The part that each node belongs to.
+    std::vector<std::uint32_t> of;    // The part that each node belongs to.
     std::vector<std::uint32_t> size;  // The number of transactions in each part.
-    std::vector<CycleNames> found;  // The cycles found in each part, at this stage and earlier stages.
+    // The cycles found in each part, at this stage and earlier stages.
+    std::vector<CycleNames> found;
   };
 
   void build_local(std::span<const std::uint32_t> members);
@@ -71,9 +76,12 @@ class ComponentSearch {
   void find_single(OrderKind order);
   void find_nonadjacent(OrderKind order);
   bool open_part(std::uint32_t node, CycleKind kind) const;
-  bool leads(const DependencyGraph& graph, std::span<const std::uint32_t> label, std::uint32_t node, KindSet kinds) const;
-  bool closes(std::span<const std::uint32_t> sources, KindSet rest, std::vector<std::uint32_t>& closing);
-  void report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts, CycleQuery query, std::uint32_t scale);
+  bool leads(const DependencyGraph& graph, std::span<const std::uint32_t> label, std::uint32_t node,
+             KindSet kinds) const;
+  bool closes(std::span<const std::uint32_t> sources, KindSet rest,
+              std::vector<std::uint32_t>& closing);
+  void report(CycleKind kind, OrderKind order, std::span<const std::uint32_t> starts,
+              CycleQuery query, std::uint32_t scale);
   void build_product(OrderKind order);
 
   // Constant
@@ -84,7 +92,7 @@ class ComponentSearch {
 
   // State of the current component
   std::vector<std::uint32_t> members_;  // Maps each local data node to its node in graph_.
-  std::uint32_t transactions_ = 0;  // Local nodes below this index are transactions.
+  std::uint32_t transactions_ = 0;      // Local nodes below this index are transactions.
   DependencyGraph local_;
   DependencyGraph product_;
   Parts parts_;

@@ -26,8 +26,8 @@ struct ComponentsWork {
 /// and `enter(node)` selects the nodes. Nodes that are not entered get no_node. Returns the number
 /// of components.
 template <class Enter, class Follow>
-std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uint32_t>& component, ComponentsWork& work,
-                              Enter enter, Follow follow) {
+std::uint32_t find_components(const DependencyGraph& graph, std::vector<std::uint32_t>& component,
+                              ComponentsWork& work, Enter enter, Follow follow) {
   const std::uint32_t nodes = graph.node_count();
   component.assign(nodes, no_node);
   work.index.assign(nodes, no_node);

@@ -10,8 +10,10 @@ namespace {
 // These ordered scales classify every anomaly and every level. A level that proscribes one value of
 // a scale also proscribes all lower values.
 enum class Cycles : std::uint8_t { none, g0, g1c, g_single, g_nonadjacent, g2_item, g2 };
-enum class Order : std::uint8_t { none, process, realtime };  // The edges that a cycle may have in addition to data dependencies.
-enum class Visibility : std::uint8_t { none, committed, atomic, causal };  // The visibility axioms of Biswas and Enea 2019.
+// The edges that a cycle may have in addition to data dependencies.
+enum class Order : std::uint8_t { none, process, realtime };
+// The visibility axioms of Biswas and Enea 2019.
+enum class Visibility : std::uint8_t { none, committed, atomic, causal };
 
 struct Rules {
   ConsistencyLevel level;
@@ -20,38 +22,45 @@ struct Rules {
   Order order;
   Visibility visibility;
   Order visibility_order;
-  bool internal;  // A transaction must see its own reads and writes.
+  bool internal;     // A transaction must see its own reads and writes.
   bool lost_update;  // Two transactions must not replace the same version.
 };
 
 using enum ConsistencyLevel;
 
 constexpr std::array rules{
-    Rules{read_uncommitted, "read-uncommitted", Cycles::g0, Order::none, Visibility::none, Order::none, false, false},
-    Rules{read_committed, "read-committed", Cycles::g1c, Order::none, Visibility::committed, Order::none, false, false},
-    Rules{monotonic_atomic_view, "monotonic-atomic-view", Cycles::g1c, Order::none, Visibility::committed, Order::none, false,
-          false},
-    Rules{read_atomic, "read-atomic", Cycles::g1c, Order::none, Visibility::atomic, Order::none, true, false},
-    Rules{causal, "causal", Cycles::g1c, Order::process, Visibility::causal, Order::process, true, false},
-    Rules{cursor_stability, "cursor-stability", Cycles::g1c, Order::none, Visibility::committed, Order::none, false, true},
-    Rules{snapshot_isolation, "snapshot-isolation", Cycles::g_nonadjacent, Order::none, Visibility::atomic, Order::none, true,
-          true},
-    Rules{repeatable_read, "repeatable-read", Cycles::g2_item, Order::none, Visibility::atomic, Order::none, false, true},
-    Rules{serializable, "serializable", Cycles::g2, Order::none, Visibility::atomic, Order::none, true, true},
-    Rules{strong_session_read_uncommitted, "strong-session-read-uncommitted", Cycles::g0, Order::process, Visibility::none,
+    Rules{read_uncommitted, "read-uncommitted", Cycles::g0, Order::none, Visibility::none,
           Order::none, false, false},
-    Rules{strong_session_read_committed, "strong-session-read-committed", Cycles::g1c, Order::process, Visibility::committed,
-          Order::process, false, false},
-    Rules{strong_session_read_atomic, "strong-session-read-atomic", Cycles::g1c, Order::process, Visibility::atomic,
-          Order::process, true, false},
-    Rules{strong_session_snapshot_isolation, "strong-session-snapshot-isolation", Cycles::g_nonadjacent, Order::process,
+    Rules{read_committed, "read-committed", Cycles::g1c, Order::none, Visibility::committed,
+          Order::none, false, false},
+    Rules{monotonic_atomic_view, "monotonic-atomic-view", Cycles::g1c, Order::none,
+          Visibility::committed, Order::none, false, false},
+    Rules{read_atomic, "read-atomic", Cycles::g1c, Order::none, Visibility::atomic, Order::none,
+          true, false},
+    Rules{causal, "causal", Cycles::g1c, Order::process, Visibility::causal, Order::process, true,
+          false},
+    Rules{cursor_stability, "cursor-stability", Cycles::g1c, Order::none, Visibility::committed,
+          Order::none, false, true},
+    Rules{snapshot_isolation, "snapshot-isolation", Cycles::g_nonadjacent, Order::none,
+          Visibility::atomic, Order::none, true, true},
+    Rules{repeatable_read, "repeatable-read", Cycles::g2_item, Order::none, Visibility::atomic,
+          Order::none, false, true},
+    Rules{serializable, "serializable", Cycles::g2, Order::none, Visibility::atomic, Order::none,
+          true, true},
+    Rules{strong_session_read_uncommitted, "strong-session-read-uncommitted", Cycles::g0,
+          Order::process, Visibility::none, Order::none, false, false},
+    Rules{strong_session_read_committed, "strong-session-read-committed", Cycles::g1c,
+          Order::process, Visibility::committed, Order::process, false, false},
+    Rules{strong_session_read_atomic, "strong-session-read-atomic", Cycles::g1c, Order::process,
+          Visibility::atomic, Order::process, true, false},
+    Rules{strong_session_snapshot_isolation, "strong-session-snapshot-isolation",
+          Cycles::g_nonadjacent, Order::process, Visibility::causal, Order::process, true, true},
+    Rules{strong_session_serializable, "strong-session-serializable", Cycles::g2, Order::process,
           Visibility::causal, Order::process, true, true},
-    Rules{strong_session_serializable, "strong-session-serializable", Cycles::g2, Order::process, Visibility::causal,
-          Order::process, true, true},
-    Rules{strong_snapshot_isolation, "strong-snapshot-isolation", Cycles::g_nonadjacent, Order::realtime, Visibility::causal,
-          Order::process, true, true},
-    Rules{strict_serializable, "strict-serializable", Cycles::g2, Order::realtime, Visibility::causal, Order::process, true,
-          true},
+    Rules{strong_snapshot_isolation, "strong-snapshot-isolation", Cycles::g_nonadjacent,
+          Order::realtime, Visibility::causal, Order::process, true, true},
+    Rules{strict_serializable, "strict-serializable", Cycles::g2, Order::realtime,
+          Visibility::causal, Order::process, true, true},
 };
 
 // An alternative name of a level, such as Adya's name.
@@ -72,7 +81,8 @@ constexpr std::array aliases{
 };
 
 const Rules& rules_of(ConsistencyLevel level) {
-  return *std::find_if(rules.begin(), rules.end(), [level](const Rules& r) { return r.level == level; });
+  return *std::find_if(rules.begin(), rules.end(),
+                       [level](const Rules& r) { return r.level == level; });
 }
 
 // An anomaly's name, split into the base name and the order that the suffix specifies.
@@ -82,9 +92,10 @@ struct Parsed {
 };
 
 Parsed parse(std::string_view anomaly) {
-  for (const auto& [suffix, order] :
-       {std::pair(std::string_view("-process"), Order::process), std::pair(std::string_view("-realtime"), Order::realtime)}) {
-    if (anomaly.ends_with(suffix)) return {anomaly.substr(0, anomaly.size() - suffix.size()), order};
+  for (const auto& [suffix, order] : {std::pair(std::string_view("-process"), Order::process),
+                                      std::pair(std::string_view("-realtime"), Order::realtime)}) {
+    if (anomaly.ends_with(suffix))
+      return {anomaly.substr(0, anomaly.size() - suffix.size()), order};
   }
   return {anomaly};
 }
@@ -128,15 +139,17 @@ bool proscribes(const Rules& r, std::string_view anomaly) {
     if (step.name == parsed.base) return r.cycles >= step.rung && r.order >= parsed.order;
   }
   for (const auto& step : visibility_steps) {
-    if (step.name == parsed.base) return r.visibility >= step.rung && r.visibility_order >= parsed.order;
+    if (step.name == parsed.base)
+      return r.visibility >= step.rung && r.visibility_order >= parsed.order;
   }
   return false;
 }
 
 // Returns whether every history that satisfies `a` also satisfies `b`.
 bool implies(const Rules& a, const Rules& b) {
-  return a.cycles >= b.cycles && a.order >= b.order && a.visibility >= b.visibility && a.visibility_order >= b.visibility_order &&
-         a.internal >= b.internal && a.lost_update >= b.lost_update;
+  return a.cycles >= b.cycles && a.order >= b.order && a.visibility >= b.visibility &&
+         a.visibility_order >= b.visibility_order && a.internal >= b.internal &&
+         a.lost_update >= b.lost_update;
 }
 
 constexpr auto levels = [] {
@@ -161,12 +174,15 @@ std::optional<ConsistencyLevel> parse_consistency_level(std::string_view name) {
   return std::nullopt;
 }
 
-bool proscribes(ConsistencyLevel level, std::string_view anomaly) { return proscribes(rules_of(level), anomaly); }
+bool proscribes(ConsistencyLevel level, std::string_view anomaly) {
+  return proscribes(rules_of(level), anomaly);
+}
 
 std::vector<ConsistencyLevel> weakest_ruled_out(std::span<const std::string> anomalies) {
   std::vector<const Rules*> out;
   for (const Rules& r : rules) {
-    if (std::any_of(anomalies.begin(), anomalies.end(), [&](const std::string& a) { return proscribes(r, a); }))
+    if (std::any_of(anomalies.begin(), anomalies.end(),
+                    [&](const std::string& a) { return proscribes(r, a); }))
       out.push_back(&r);
   }
   std::vector<ConsistencyLevel> weakest;

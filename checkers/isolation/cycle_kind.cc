@@ -5,14 +5,17 @@
 namespace faultline::transactions {
 
 std::string cycle_name(CycleKind kind, OrderKind order) {
-  constexpr std::array<std::string_view, 5> bases{"G0", "G1c", "G-single", "G-nonadjacent", "G2-item"};
+  constexpr std::array<std::string_view, 5> bases{"G0", "G1c", "G-single", "G-nonadjacent",
+                                                  "G2-item"};
   constexpr std::array<std::string_view, 3> suffixes{"", "-process", "-realtime"};
-  return std::string(bases[static_cast<std::size_t>(kind)]).append(suffixes[static_cast<std::size_t>(order)]);
+  return std::string(bases[static_cast<std::size_t>(kind)])
+      .append(suffixes[static_cast<std::size_t>(order)]);
 }
 
 CycleClass classify(std::span<const CycleEdge> cycle) {
   const auto count = [&](EdgeKind kind) {
-    return std::count_if(cycle.begin(), cycle.end(), [kind](const CycleEdge& e) { return e.edge == kind; });
+    return std::count_if(cycle.begin(), cycle.end(),
+                         [kind](const CycleEdge& e) { return e.edge == kind; });
   };
 
   CycleClass result;

@@ -24,8 +24,8 @@
 namespace faultline::transactions {
 
 enum class CycleKind : std::uint8_t { g0, g1c, g_single, g_nonadjacent, g2_item };
-inline constexpr std::array cycle_kinds{CycleKind::g0, CycleKind::g1c, CycleKind::g_single, CycleKind::g_nonadjacent,
-                                        CycleKind::g2_item};
+inline constexpr std::array cycle_kinds{CycleKind::g0, CycleKind::g1c, CycleKind::g_single,
+                                        CycleKind::g_nonadjacent, CycleKind::g2_item};
 
 /// The edges that a cycle may have besides data edges. Each value includes the values before it.
 enum class OrderKind : std::uint8_t { none, process, realtime };
@@ -53,7 +53,8 @@ constexpr CycleNames cycle_bit(CycleKind kind, OrderKind order) {
   return 1u << (static_cast<unsigned>(order) * cycle_kinds.size() + static_cast<unsigned>(kind));
 }
 constexpr CycleNames in_any_order(CycleKind kind) {
-  return cycle_bit(kind, OrderKind::none) | cycle_bit(kind, OrderKind::process) | cycle_bit(kind, OrderKind::realtime);
+  return cycle_bit(kind, OrderKind::none) | cycle_bit(kind, OrderKind::process) |
+         cycle_bit(kind, OrderKind::realtime);
 }
 
 /// Returns the cycles that make a cycle of `kind` redundant. If a component has one of them, it is
@@ -66,7 +67,9 @@ constexpr CycleNames implying(CycleKind kind) {
     case CycleKind::g1c: return g1;
     case CycleKind::g_single: return single;
     case CycleKind::g_nonadjacent: return g1 | single | in_any_order(CycleKind::g_nonadjacent);
-    case CycleKind::g2_item: return g1 | single | in_any_order(CycleKind::g_nonadjacent) | in_any_order(CycleKind::g2_item);
+    case CycleKind::g2_item:
+      return g1 | single | in_any_order(CycleKind::g_nonadjacent) |
+             in_any_order(CycleKind::g2_item);
   }
   return 0;
 }

@@ -13,7 +13,8 @@ namespace {
 
 // Returns the events of the history in order. The events of transactions that had no effect are
 // no_node.
-std::vector<std::uint32_t> events_of(const TransactionHistory& history, const Effective& effective) {
+std::vector<std::uint32_t> events_of(const TransactionHistory& history,
+                                     const Effective& effective) {
   std::vector<std::uint32_t> events(history.event_count, no_node);
   for (std::uint32_t t = 0; t < history.transactions.size(); ++t) {
     const Transaction& transaction = history.transactions[t];
@@ -52,7 +53,8 @@ std::vector<bool> on_cycles_or_after(const DependencyGraph& graph) {
 
 }  // namespace
 
-void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order, EdgeList& edges) {
+void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order,
+                     EdgeList& edges) {
   if (order == OrderKind::none) return;
   const bool by_process = order == OrderKind::process || !history.has_realtime;
   const EdgeKind kind = by_process ? EdgeKind::process : EdgeKind::realtime;
@@ -62,7 +64,8 @@ void add_order_edges(const TransactionHistory& history, const Effective& effecti
   for (std::uint32_t i = 0; i < events.size(); ++i) {
     if (events[i] == no_node) continue;
     const Transaction& transaction = history.transactions[events[i]];
-    OrderChain& chain = by_process ? chains.try_emplace(transaction.process, edges, kind).first->second : of_all;
+    OrderChain& chain =
+        by_process ? chains.try_emplace(transaction.process, edges, kind).first->second : of_all;
     if (i == transaction.invoke_index) {
       chain.began(events[i]);
     } else {
@@ -71,15 +74,16 @@ void add_order_edges(const TransactionHistory& history, const Effective& effecti
   }
 }
 
-CyclesResult find_cycles(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes,
-                         const ComponentSearch::Options& options) {
+CyclesResult find_cycles(const TransactionHistory& history, const DependencyGraph& graph,
+                         std::uint32_t data_nodes, const ComponentSearch::Options& options) {
   CyclesResult result;
   const std::vector<bool> left = on_cycles_or_after(graph);
   if (std::find(left.begin(), left.end(), true) == left.end()) return result;
   std::vector<std::uint32_t> component;
   ComponentsWork work;
   const std::uint32_t count = find_components(
-      graph, component, work, [&](std::uint32_t node) { return left[node]; }, [](std::uint32_t, Edge) { return true; });
+      graph, component, work, [&](std::uint32_t node) { return left[node]; },
+      [](std::uint32_t, Edge) { return true; });
 
   std::vector<std::uint32_t> size(count, 0);
   for (const std::uint32_t c : component) {
@@ -99,7 +103,8 @@ CyclesResult find_cycles(const TransactionHistory& history, const DependencyGrap
   }
   std::vector<std::uint32_t> members(starts.back());
   for (std::uint32_t node = 0; node < component.size(); ++node) {
-    if (component[node] != no_node && size[component[node]] > 1) members[index[component[node]]++] = node;
+    if (component[node] != no_node && size[component[node]] > 1)
+      members[index[component[node]]++] = node;
   }
 
   ComponentSearch search(history, graph, data_nodes, options);

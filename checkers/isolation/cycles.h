@@ -15,17 +15,19 @@
 namespace faultline::transactions {
 
 struct CyclesResult {
-  std::vector<ComponentCycle> cycles;  // The cycles, ordered by the first transaction of their components.
+  /// The cycles, ordered by the first transaction of their components.
+  std::vector<ComponentCycle> cycles;
   std::uint32_t undecided = 0;  // The number of components in which the search reached a limit.
-  bool stopped = false;  // Whether the search ran out of budget.
+  bool stopped = false;         // Whether the search ran out of budget.
 };
 
 /// Adds the edges of the strongest order that is wanted among transactions that took effect.
-void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order, EdgeList& edges);
+void add_order_edges(const TransactionHistory& history, const Effective& effective, OrderKind order,
+                     EdgeList& edges);
 
 /// Returns the cycles of `graph`. `data_nodes` is the number of nodes that the graph had before
 /// add_order_edges.
-CyclesResult find_cycles(const TransactionHistory& history, const DependencyGraph& graph, std::uint32_t data_nodes,
-                         const ComponentSearch::Options& options);
+CyclesResult find_cycles(const TransactionHistory& history, const DependencyGraph& graph,
+                         std::uint32_t data_nodes, const ComponentSearch::Options& options);
 
 }  // namespace faultline::transactions

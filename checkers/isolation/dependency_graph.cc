@@ -11,7 +11,8 @@ void EdgeList::reset(std::uint32_t nodes) {
   edges_.clear();
 }
 
-void EdgeList::add_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets, EdgeKind kind) {
+void EdgeList::add_product(std::span<const std::uint32_t> sources,
+                           std::span<const std::uint32_t> targets, EdgeKind kind) {
   // Relays take up to two nodes and four edges per target, and two edges per source.
   const std::size_t relayed = 2 * sources.size() + 4 * targets.size();
   if (sources.size() * targets.size() > relayed) return add_relayed_product(sources, targets, kind);
@@ -25,8 +26,8 @@ void EdgeList::add_product(std::span<const std::uint32_t> sources, std::span<con
 // Builds two chains over the targets, one from each end: `up[i]` leads to targets 0..i, and
 // `down[i]` leads to targets i..last. A source that is also target j gets edges to up[j - 1] and
 // down[j + 1], so it reaches every target except itself.
-void EdgeList::add_relayed_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets,
-                                   EdgeKind kind) {
+void EdgeList::add_relayed_product(std::span<const std::uint32_t> sources,
+                                   std::span<const std::uint32_t> targets, EdgeKind kind) {
   const auto count = static_cast<std::uint32_t>(targets.size());
   const std::uint32_t up = nodes_;
   const std::uint32_t down = nodes_ + count;

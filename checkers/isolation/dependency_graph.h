@@ -27,7 +27,8 @@ inline constexpr std::uint32_t no_node = 0xffff'ffffu;
 class Edge {
  public:
   Edge() = default;
-  Edge(std::uint32_t target, EdgeKind kind) : bits_(target << kind_bits | static_cast<std::uint32_t>(kind)) {}
+  Edge(std::uint32_t target, EdgeKind kind)
+      : bits_(target << kind_bits | static_cast<std::uint32_t>(kind)) {}
   std::uint32_t target() const { return bits_ >> kind_bits; }
   EdgeKind kind() const { return static_cast<EdgeKind>(bits_ & ((1u << kind_bits) - 1)); }
   bool is_in(KindSet kinds) const { return (kinds >> (bits_ & ((1u << kind_bits) - 1)) & 1u) != 0; }
@@ -64,12 +65,15 @@ class EdgeList {
   void reset(std::uint32_t nodes);
   std::uint32_t node_count() const { return nodes_; }
   std::uint32_t add_node() { return nodes_++; }
-  void add(std::uint32_t from, std::uint32_t to, EdgeKind kind) { edges_.push_back({from, Edge(to, kind)}); }
+  void add(std::uint32_t from, std::uint32_t to, EdgeKind kind) {
+    edges_.push_back({from, Edge(to, kind)});
+  }
 
   /// Adds an edge from each of `sources` to each of `targets`, except from a node to itself. Uses
   /// relays where that takes fewer edges.
   /// Requires: both lists are ascending and have no duplicates.
-  void add_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets, EdgeKind kind);
+  void add_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets,
+                   EdgeKind kind);
 
   /// Returns whether there are too many nodes for their indices to fit in an Edge.
   bool overflows() const { return nodes_ >= Edge::nodes_max; }
@@ -82,7 +86,8 @@ class EdgeList {
     std::uint32_t from;
     Edge edge;
   };
-  void add_relayed_product(std::span<const std::uint32_t> sources, std::span<const std::uint32_t> targets, EdgeKind kind);
+  void add_relayed_product(std::span<const std::uint32_t> sources,
+                           std::span<const std::uint32_t> targets, EdgeKind kind);
 
   std::uint32_t nodes_ = 0;
   std::vector<Row> edges_;
@@ -117,7 +122,7 @@ class OrderChain {
   EdgeList& edges_;
   EdgeKind kind_;
   std::uint32_t relay_ = no_node;  // This relay follows all transactions that have ended so far.
-  bool used_ = false;  // Whether a transaction began after relay_.
+  bool used_ = false;              // Whether a transaction began after relay_.
 };
 
 }  // namespace faultline::transactions

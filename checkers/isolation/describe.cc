@@ -1,4 +1,5 @@
-// Describes the transactions of a history and their operations in words, for the reports of anomalies.
+// Describes the transactions of a history and their operations in words, for the reports of
+// anomalies.
 #include <algorithm>
 
 #include "checkers/isolation/check_transactions.h"
@@ -29,10 +30,13 @@ std::string operations_text(const TransactionHistory& history, std::uint32_t tra
 std::string operation_text(const TransactionHistory& history, const MicroOperation& operation) {
   const std::string key(history.key_name(operation.key()));
   switch (operation.function()) {
-    case Function::append: return "append(" + key + ", " + history.value_text(operation.value()) + ")";
-    case Function::write: return "write(" + key + ", " + history.version_text(operation.key(), operation.value()) + ")";
+    case Function::append:
+      return "append(" + key + ", " + history.value_text(operation.value()) + ")";
+    case Function::write:
+      return "write(" + key + ", " + history.version_text(operation.key(), operation.value()) + ")";
     case Function::read_list: return "read(" + key + ") -> " + list_text(history, operation);
-    case Function::read_register: return "read(" + key + ") -> " + history.version_text(operation.key(), operation.value());
+    case Function::read_register:
+      return "read(" + key + ") -> " + history.version_text(operation.key(), operation.value());
     case Function::read_unknown: return "read(" + key + ")";
   }
   return {};
@@ -54,7 +58,8 @@ std::string list_text(const TransactionHistory& history, const MicroOperation& r
 }
 
 std::string name_of(const TransactionHistory& history, std::uint32_t transaction) {
-  return "op " + std::to_string(history.transactions[transaction].source) + " {" + operations_text(history, transaction) + "}";
+  return "op " + std::to_string(history.transactions[transaction].source) + " {" +
+         operations_text(history, transaction) + "}";
 }
 
 std::string describe(const TransactionHistory& history, std::uint32_t transaction) {

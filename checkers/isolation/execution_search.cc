@@ -18,8 +18,8 @@ constexpr std::size_t searched_states_max = 100'000;
 
 class ExecutionSearch {
  public:
-  ExecutionSearch(const TransactionHistory& history, const VisibilityReads& reads, const Effective& effective,
-                  ConsistencyLevel level)
+  ExecutionSearch(const TransactionHistory& history, const VisibilityReads& reads,
+                  const Effective& effective, ConsistencyLevel level)
       : reads_(reads),
         serial_(proscribes(level, "G2-item")),
         in_sessions_(proscribes(level, "G-single-process")),
@@ -61,14 +61,17 @@ class ExecutionSearch {
   bool may_begin(std::uint32_t t) const {
     const std::uint32_t before = in_sessions_ ? reads_.session_before(t) : no_transaction;
     return (before == no_transaction || committed(before)) &&
-           std::ranges::all_of(reads_.reads_of(t), [&](const OutsideRead& read) { return committed(read.writer); }) &&
-           std::ranges::all_of(reads_.written_by(t), [&](Key key) { return running_writers_[key.value()] == 0; });
+           std::ranges::all_of(reads_.reads_of(t),
+                               [&](const OutsideRead& read) { return committed(read.writer); }) &&
+           std::ranges::all_of(reads_.written_by(t),
+                               [&](Key key) { return running_writers_[key.value()] == 0; });
   }
 
   bool begin_gets_stuck(std::uint32_t t) {
     if (!may_begin(t)) return true;
     step_begin(t, 1);
-    // A transaction that only reads or only writes gains nothing from time between its snapshot and its commit.
+    // A transaction that only reads or only writes gains nothing from time between its snapshot and
+    // its commit.
     const bool at_once = serial_ || reads_.reads_of(t).empty() || reads_.written_by(t).empty();
     const bool stuck = at_once ? commit_gets_stuck(t) : all_get_stuck();
     step_begin(t, -1);
@@ -76,7 +79,9 @@ class ExecutionSearch {
   }
 
   bool commit_gets_stuck(std::uint32_t t) {
-    if (std::ranges::any_of(reads_.written_by(t), [&](Key key) { return waiting_readers_[key.value()] != 0; })) return true;
+    if (std::ranges::any_of(reads_.written_by(t),
+                            [&](Key key) { return waiting_readers_[key.value()] != 0; }))
+      return true;
     step_commit(t, 1);
     const bool stuck = all_get_stuck();
     step_commit(t, -1);
@@ -86,7 +91,8 @@ class ExecutionSearch {
   // A `direction` of 1 takes the step, and -1 undoes it.
   void step_begin(std::uint32_t t, int direction) {
     state_[begun_bit(t)] = direction > 0;
-    for (const OutsideRead& read : reads_.reads_of(t)) waiting_readers_[read.key.value()] -= direction;
+    for (const OutsideRead& read : reads_.reads_of(t))
+      waiting_readers_[read.key.value()] -= direction;
     for (const Key key : reads_.written_by(t)) running_writers_[key.value()] += direction;
   }
 
@@ -108,12 +114,15 @@ class ExecutionSearch {
   const VisibilityReads& reads_;
   const bool serial_;
   const bool in_sessions_;
-  std::vector<std::vector<Key>> read_of_;  // For each writer, the keys of all reads that returned one of its versions.
+  // For each writer, the keys of all reads that returned one of its versions.
+  std::vector<std::vector<Key>> read_of_;
 
   // These fields describe the current execution.
   std::vector<bool> state_;
-  std::vector<std::int64_t> waiting_readers_;  // For each key, the number of reads of its current version by transactions that have not begun.
-  std::vector<std::int64_t> running_writers_;  // For each key, the number of running transactions that write the key.
+  // For each key, the number of reads of its current version by transactions that have not begun.
+  std::vector<std::int64_t> waiting_readers_;
+  // For each key, the number of running transactions that write the key.
+  std::vector<std::int64_t> running_writers_;
   std::size_t left_ = 0;  // The number of transactions that have not committed.
 
   // All executions share these fields.
@@ -121,10 +130,12 @@ class ExecutionSearch {
   std::vector<std::uint32_t> stuck_;
 };
 
-checkers::Finding stuck_finding(const TransactionHistory& history, const std::vector<std::uint32_t>& stuck) {
+checkers::Finding stuck_finding(const TransactionHistory& history,
+                                const std::vector<std::uint32_t>& stuck) {
   constexpr std::size_t shown = 6;
   checkers::Finding finding{.sentence =
-                                "Every order of commits was tried, and none explains all reads. The longest cannot go on with"};
+                                "Every order of commits was tried, and none explains all reads. "
+                                "The longest cannot go on with"};
   for (std::size_t i = 0; i < std::min(shown, stuck.size()); ++i) {
     finding.witness.push_back(stuck[i]);
     finding.sentence += (i == 0 ? " " : " or ") + name_of(history, stuck[i]);
@@ -135,7 +146,8 @@ checkers::Finding stuck_finding(const TransactionHistory& history, const std::ve
 
 }  // namespace
 
-std::optional<checkers::Finding> refute_executions(const TransactionHistory& history, ConsistencyLevel level) {
+std::optional<checkers::Finding> refute_executions(const TransactionHistory& history,
+                                                   ConsistencyLevel level) {
   if (history.transactions.size() > searched_transactions_max) return std::nullopt;
   const WriteIndex writes(history, Workload::rw_register);
   const std::vector<std::string> none;

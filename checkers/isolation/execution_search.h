@@ -1,4 +1,5 @@
-// A search for an execution that explains transactions over registers, under snapshot isolation or serializability.
+// A search for an execution that explains transactions over registers, under snapshot isolation or
+// serializability.
 //
 // Cycles prove a violation only if the order of versions is known, and blind writes leave that
 // order open. Deciding these two levels is NP-complete, so the search is bounded. A search state
@@ -19,6 +20,7 @@ namespace faultline::transactions {
 /// search reaches its bounds.
 /// Requires: the level implies snapshot isolation, and the history has no other anomaly that the
 /// level proscribes.
-std::optional<checkers::Finding> refute_executions(const TransactionHistory& history, ConsistencyLevel level);
+std::optional<checkers::Finding> refute_executions(const TransactionHistory& history,
+                                                   ConsistencyLevel level);
 
 }  // namespace faultline::transactions

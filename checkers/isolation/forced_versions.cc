@@ -4,12 +4,15 @@
 
 namespace faultline::transactions {
 
-std::vector<VersionOrder> forced_versions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                                          ConsistencyLevel level, const std::function<bool()>& out_of_budget) {
+std::vector<VersionOrder> forced_versions(const TransactionHistory& history,
+                                          const WriteIndex& writes, const RegisterReads& reads,
+                                          ConsistencyLevel level,
+                                          const std::function<bool()>& out_of_budget) {
   VisibilityReads visibility(history, writes, reads, out_of_budget);
   std::vector<VersionOrder> orders;
   const auto add = [&](const ForcedOrder& order) {
-    if (order.second != visibility.initial()) orders.push_back({order.key, order.first, order.second});
+    if (order.second != visibility.initial())
+      orders.push_back({order.key, order.first, order.second});
   };
   const bool in_sessions = proscribes(level, anomaly::causal_cycle);
   if (in_sessions && visibility.causal_is_affordable()) {

@@ -25,7 +25,9 @@ struct VersionOrder {
 
 /// Returns the version orders that `level` forces. The result is incomplete if the budget runs out.
 /// Requires: `level` proscribes read-atomic-cycle.
-std::vector<VersionOrder> forced_versions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                                          ConsistencyLevel level, const std::function<bool()>& out_of_budget);
+std::vector<VersionOrder> forced_versions(const TransactionHistory& history,
+                                          const WriteIndex& writes, const RegisterReads& reads,
+                                          ConsistencyLevel level,
+                                          const std::function<bool()>& out_of_budget);
 
 }  // namespace faultline::transactions

@@ -23,8 +23,13 @@ struct Update {
 
 class ListReads {
  public:
-  ListReads(const TransactionHistory& history, const WriteIndex& writes, const ListVersions& versions, FindingList& found)
-      : history_(history), writes_(writes), versions_(versions), found_(found), keys_(history.keys.size()) {}
+  ListReads(const TransactionHistory& history, const WriteIndex& writes,
+            const ListVersions& versions, FindingList& found)
+      : history_(history),
+        writes_(writes),
+        versions_(versions),
+        found_(found),
+        keys_(history.keys.size()) {}
 
   void run() {
     for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
@@ -38,8 +43,10 @@ class ListReads {
   struct KeyState {
     std::uint32_t transaction = no_transaction;
     std::uint32_t last = no_operation;  // The transaction's latest operation on the key.
-    std::uint32_t longest_fitting = 0;  // The length of the longest list that the transaction read and that fits the version order.
-    std::uint32_t first_read = no_operation;  // This field is set only if the transaction read the key before writing it.
+    // The length of the longest list that the transaction read and that fits the version order.
+    std::uint32_t longest_fitting = 0;
+    // This field is set only if the transaction read the key before writing it.
+    std::uint32_t first_read = no_operation;
     bool wrote = false;
   };
 
@@ -50,7 +57,8 @@ class ListReads {
     future_ = false;
     for (std::uint32_t i = transaction.first; i < transaction.first + transaction.count; ++i) {
       const MicroOperation& operation = history_.operations[i];
-      if (!writes_.usable(operation.key()) || operation.function() == Function::read_unknown) continue;
+      if (!writes_.usable(operation.key()) || operation.function() == Function::read_unknown)
+        continue;
       KeyState& key = keys_[operation.key().value()];
       if (key.transaction != t) key = {.transaction = t};
       before_[i - transaction.first] = key.last;
@@ -73,7 +81,8 @@ class ListReads {
       const std::uint32_t length = history_.operations[key.first_read].count;
       // A transaction is not listed if its append directly follows the list that it read.
       // report_lost_updates() finds such a transaction through the listed updates.
-      if (versions_.writer_at(operation.key(), length) != t) updates_.push_back({operation.key().value(), length, t});
+      if (versions_.writer_at(operation.key(), length) != t)
+        updates_.push_back({operation.key().value(), length, t});
     }
     key.wrote = true;
   }
@@ -96,7 +105,8 @@ class ListReads {
     const MicroOperation& operation = history_.operations[i];
     for (const std::uint32_t value : history_.list_of(operation)) {
       const Write* write = writes_.find(operation.key(), Value(value));
-      if (future_ || write == nullptr || write->transaction() != t || write->operation < i) continue;
+      if (future_ || write == nullptr || write->transaction() != t || write->operation < i)
+        continue;
       report_future(t, history_.operations[write->operation]);
     }
   }
@@ -114,7 +124,8 @@ class ListReads {
     }
     if (j == no_operation) return true;  // The list's content before the transaction is unknown.
     const auto earlier = history_.list_of(history_.operations[j]);
-    return std::equal(earlier.begin(), earlier.end(), list.begin(), list.begin() + static_cast<std::ptrdiff_t>(left));
+    return std::equal(earlier.begin(), earlier.end(), list.begin(),
+                      list.begin() + static_cast<std::ptrdiff_t>(left));
   }
 
   void check_intermediate(std::uint32_t t, const MicroOperation& operation) {
@@ -126,9 +137,10 @@ class ListReads {
     found_.add(anomaly::intermediate_read, [&] {
       return Finding{.subject = key_text(operation),
                      .witness = {write->transaction(), t},
-                     .sentence = name_of(history_, t) + " read " + key_text(operation) + " as it was after " +
-                                 name_of(history_, write->transaction()) + " had appended " +
-                                 history_.value_text(Value(write->value)) + ", which was not its last append to it."};
+                     .sentence = name_of(history_, t) + " read " + key_text(operation) +
+                                 " as it was after " + name_of(history_, write->transaction()) +
+                                 " had appended " + history_.value_text(Value(write->value)) +
+                                 ", which was not its last append to it."};
     });
   }
 
@@ -137,18 +149,21 @@ class ListReads {
     found_.add(anomaly::future_read, [&] {
       return Finding{.subject = key_text(append),
                      .witness = {t},
-                     .sentence = name_of(history_, t) + " read " + history_.value_text(append.value()) + " of " +
-                                 key_text(append) + " before it appended it."};
+                     .sentence = name_of(history_, t) + " read " +
+                                 history_.value_text(append.value()) + " of " + key_text(append) +
+                                 " before it appended it."};
     });
   }
 
   void report_internal(std::uint32_t t, const MicroOperation& read) {
     internal_ = true;
     found_.add(anomaly::internal, [&] {
-      return Finding{.subject = key_text(read),
-                     .witness = {t},
-                     .sentence = name_of(history_, t) + " read " + list_text(history_, read) + " of " + key_text(read) +
-                                 ", which contradicts what it had itself read and appended before."};
+      return Finding{
+          .subject = key_text(read),
+          .witness = {t},
+          .sentence = name_of(history_, t) + " read " + list_text(history_, read) + " of " +
+                      key_text(read) +
+                      ", which contradicts what it had itself read and appended before."};
     });
   }
 
@@ -156,24 +171,26 @@ class ListReads {
     found_.add(anomaly::duplicate_elements, [&] {
       const auto list = history_.list_of(read);
       const std::string value = history_.value_text(Value(list[first_duplicate(list)]));
-      return Finding{
-          .subject = key_text(read),
-          .witness = {t},
-          .sentence = name_of(history_, t) + " read " + value + " twice in " + key_text(read) + ", where it was appended once."};
+      return Finding{.subject = key_text(read),
+                     .witness = {t},
+                     .sentence = name_of(history_, t) + " read " + value + " twice in " +
+                                 key_text(read) + ", where it was appended once."};
     });
   }
 
   void report_lost_updates() {
     std::sort(updates_.begin(), updates_.end());
     for (auto it = updates_.begin(); it != updates_.end();) {
-      const auto end =
-          std::find_if(it, updates_.end(), [it](const Update& u) { return u.key != it->key || u.length != it->length; });
+      const auto end = std::find_if(it, updates_.end(), [it](const Update& u) {
+        return u.key != it->key || u.length != it->length;
+      });
       std::vector<std::uint32_t> group;
       const std::uint32_t owner = versions_.writer_at(Key(it->key), it->length);
       if (owner != no_transaction && updated(owner, *it)) group.push_back(owner);
       for (; it != end; ++it) group.push_back(it->transaction);
       const Update& update = *std::prev(end);
-      if (group.size() > 1) std::erase_if(group, [&](std::uint32_t t) { return is_part_of_version(t, update); });
+      if (group.size() > 1)
+        std::erase_if(group, [&](std::uint32_t t) { return is_part_of_version(t, update); });
       if (group.size() > 1) report_lost_update(update, std::move(group));
     }
   }
@@ -181,11 +198,12 @@ class ListReads {
   // Returns whether the version that `update` read contains an element of `transaction`. If so, the
   // version did not exist before that transaction wrote.
   bool is_part_of_version(std::uint32_t transaction, const Update& update) const {
-    return std::ranges::any_of(history_.operations_of(transaction), [&](const MicroOperation& operation) {
-      if (operation.key() != Key(update.key) || !operation.is_write()) return false;
-      const std::uint32_t index = writes_.find(operation.key(), operation.value())->position;
-      return index != 0 && index <= update.length;
-    });
+    return std::ranges::any_of(
+        history_.operations_of(transaction), [&](const MicroOperation& operation) {
+          if (operation.key() != Key(update.key) || !operation.is_write()) return false;
+          const std::uint32_t index = writes_.find(operation.key(), operation.value())->position;
+          return index != 0 && index <= update.length;
+        });
   }
 
   // Returns whether `transaction` succeeded, and read as many elements of the key as `update` did
@@ -193,7 +211,8 @@ class ListReads {
   bool updated(std::uint32_t transaction, const Update& update) const {
     if (history_.transactions[transaction].outcome != Outcome::ok) return false;
     for (const MicroOperation& operation : history_.operations_of(transaction)) {
-      if (operation.key() != Key(update.key) || operation.function() == Function::read_unknown) continue;
+      if (operation.key() != Key(update.key) || operation.function() == Function::read_unknown)
+        continue;
       const auto index = static_cast<std::uint32_t>(&operation - history_.operations.data());
       return !operation.is_write() && operation.count == update.length && versions_.fits(index);
     }
@@ -204,8 +223,8 @@ class ListReads {
     found_.add(anomaly::lost_update, [&] {
       constexpr std::size_t shown = 4;
       const std::string key(history_.key_name(Key(update.key)));
-      std::string text =
-          std::to_string(group.size()) + " transactions read the same version of " + key + ", and each appended to it:";
+      std::string text = std::to_string(group.size()) + " transactions read the same version of " +
+                         key + ", and each appended to it:";
       for (std::size_t i = 0; i < std::min(shown, group.size()); ++i) {
         text += (i == 0 ? " " : "; ") + name_of(history_, group[i]);
       }
@@ -217,14 +236,17 @@ class ListReads {
     });
   }
 
-  std::string key_text(const MicroOperation& operation) const { return std::string(history_.key_name(operation.key())); }
+  std::string key_text(const MicroOperation& operation) const {
+    return std::string(history_.key_name(operation.key()));
+  }
 
   const TransactionHistory& history_;
   const WriteIndex& writes_;
   const ListVersions& versions_;
   FindingList& found_;
   std::vector<KeyState> keys_;
-  std::vector<std::uint32_t> before_;  // For each operation of the current transaction, the previous operation on the same key.
+  // For each operation of the current transaction, the previous operation on the same key.
+  std::vector<std::uint32_t> before_;
   std::vector<Update> updates_;
   bool internal_ = false;  // Whether this anomaly was already reported for the current transaction.
   bool future_ = false;
@@ -232,8 +254,8 @@ class ListReads {
 
 }  // namespace
 
-void check_list_reads(const TransactionHistory& history, const WriteIndex& writes, const ListVersions& versions,
-                      FindingList& found) {
+void check_list_reads(const TransactionHistory& history, const WriteIndex& writes,
+                      const ListVersions& versions, FindingList& found) {
   ListReads(history, writes, versions, found).run();
 }
 

@@ -9,7 +9,7 @@
 
 namespace faultline::transactions {
 
-void check_list_reads(const TransactionHistory& history, const WriteIndex& writes, const ListVersions& versions,
-                      checkers::FindingList& found);
+void check_list_reads(const TransactionHistory& history, const WriteIndex& writes,
+                      const ListVersions& versions, checkers::FindingList& found);
 
 }  // namespace faultline::transactions

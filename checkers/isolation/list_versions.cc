@@ -18,7 +18,9 @@ namespace {
 // longest list.
 constexpr std::uint32_t seen_elsewhere = 0xffff'ffffu;
 
-bool is_placed(const Write& write) { return write.position != 0 && write.position != seen_elsewhere; }
+bool is_placed(const Write& write) {
+  return write.position != 0 && write.position != seen_elsewhere;
+}
 
 }  // namespace
 
@@ -35,16 +37,21 @@ std::uint32_t first_duplicate(std::span<const std::uint32_t> list) {
 }
 
 ListVersions::ListVersions(const TransactionHistory& history, WriteIndex& writes)
-    : history_(history), writes_(writes), orders_(history.keys.size()), misfit_(history.operations.size()) {
+    : history_(history),
+      writes_(writes),
+      orders_(history.keys.size()),
+      misfit_(history.operations.size()) {
   effective_.reserve(history.transactions.size());
-  for (const Transaction& transaction : history.transactions) effective_.push_back(transaction.outcome == Outcome::ok);
+  for (const Transaction& transaction : history.transactions)
+    effective_.push_back(transaction.outcome == Outcome::ok);
   find_longest();
   place_elements();
   find_misfits();
   link_versions();
 }
 
-// Calls visit(transaction, operation index, operation) for every read of a usable key in an ok transaction.
+// Calls visit(transaction, operation index, operation) for every read of a usable key in an ok
+// transaction.
 template <class Visit>
 void ListVersions::for_each_ok_read(Visit visit) const {
   for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
@@ -52,7 +59,8 @@ void ListVersions::for_each_ok_read(Visit visit) const {
     if (transaction.outcome != Outcome::ok) continue;
     for (std::uint32_t i = transaction.first; i < transaction.first + transaction.count; ++i) {
       const MicroOperation& operation = history_.operations[i];
-      if (operation.function() == Function::read_list && writes_.usable(operation.key())) visit(t, i, operation);
+      if (operation.function() == Function::read_list && writes_.usable(operation.key()))
+        visit(t, i, operation);
     }
   }
 }
@@ -142,7 +150,9 @@ void ListVersions::find_misfits() {
     return std::tuple(a.key, a.value, a.operation) < std::tuple(b.key, b.value, b.operation);
   };
   std::sort(garbage_.begin(), garbage_.end(), less);
-  const auto same = [](const Garbage& a, const Garbage& b) { return a.key == b.key && a.value == b.value; };
+  const auto same = [](const Garbage& a, const Garbage& b) {
+    return a.key == b.key && a.value == b.value;
+  };
   garbage_.erase(std::unique(garbage_.begin(), garbage_.end(), same), garbage_.end());
 }
 
@@ -156,7 +166,8 @@ void ListVersions::link_versions() {
       Position& position = positions_[order.positions + p];
       bool version = position.writer != no_transaction && effective_[position.writer];
       // A second lookup is needed only if the list has a duplicate.
-      if (version && order.duplicate <= p) version = writes_.find(Key(key), Value(list[p]))->position == p + 1;
+      if (version && order.duplicate <= p)
+        version = writes_.find(Key(key), Value(list[p]))->position == p + 1;
       if (version) next = p;
       position.next = next;
     }
@@ -164,7 +175,9 @@ void ListVersions::link_versions() {
 }
 
 const Write* ListVersions::last_write(const MicroOperation& read) const {
-  return read.count == 0 ? nullptr : std::as_const(writes_).find(read.key(), Value(history_.list_of(read).back()));
+  return read.count == 0
+             ? nullptr
+             : std::as_const(writes_).find(read.key(), Value(history_.list_of(read).back()));
 }
 
 std::uint32_t ListVersions::writer_at(Key key, std::uint32_t position) const {
@@ -181,9 +194,10 @@ bool ListVersions::has_duplicate(std::uint32_t operation) const {
 std::uint32_t ListVersions::transaction_of(std::uint32_t operation) const {
   // Binary search is not possible, because micro-operations are stored in the order in which their
   // transactions ended, not began.
-  const auto it = std::find_if(history_.transactions.begin(), history_.transactions.end(), [operation](const Transaction& t) {
-    return operation >= t.first && operation - t.first < t.count;
-  });
+  const auto it = std::find_if(history_.transactions.begin(), history_.transactions.end(),
+                               [operation](const Transaction& t) {
+                                 return operation >= t.first && operation - t.first < t.count;
+                               });
   ENSURE(it != history_.transactions.end());
   return static_cast<std::uint32_t>(it - history_.transactions.begin());
 }
@@ -196,20 +210,22 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
       const std::string key(history_.key_name(Key(g.key)));
       return Finding{.subject = key,
                      .witness = {reader},
-                     .sentence = "No transaction appended " + value_name(g) + " to " + key + ", but it was read by " +
-                                 name_of(history_, reader) + "."};
+                     .sentence = "No transaction appended " + value_name(g) + " to " + key +
+                                 ", but it was read by " + name_of(history_, reader) + "."};
     });
   }
 
   for (const Garbage& g : aborted_) {
     found.add(anomaly::aborted_read, [&] {
       const std::uint32_t reader = transaction_of(g.operation);
-      const std::uint32_t writer = std::as_const(writes_).find(Key(g.key), Value(g.value))->transaction();
+      const std::uint32_t writer =
+          std::as_const(writes_).find(Key(g.key), Value(g.value))->transaction();
       const std::string key(history_.key_name(Key(g.key)));
       return Finding{.subject = key,
                      .witness = {writer, reader},
-                     .sentence = name_of(history_, reader) + " read " + value_name(g) + " of " + key + ", which the aborted " +
-                                 name_of(history_, writer) + " appended."};
+                     .sentence = name_of(history_, reader) + " read " + value_name(g) + " of " +
+                                 key + ", which the aborted " + name_of(history_, writer) +
+                                 " appended."};
     });
   }
 
@@ -222,8 +238,10 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
         const MicroOperation& b = history_.operations[order.read];
         return Finding{.subject = std::string(key),
                        .witness = {transaction_of(order.misfit), transaction_of(order.read)},
-                       .sentence = "No order of appends to " + std::string(key) + " explains both " + list_text(history_, a) +
-                                   " and " + list_text(history_, b) + ": neither is the beginning of the other."};
+                       .sentence = "No order of appends to " + std::string(key) +
+                                   " explains both " + list_text(history_, a) + " and " +
+                                   list_text(history_, b) +
+                                   ": neither is the beginning of the other."};
       });
     }
 
@@ -231,18 +249,22 @@ void ListVersions::find_version_anomalies(checkers::FindingList& found) const {
     // exist.
     for (std::uint32_t p = 0; p < order.length; ++p) {
       const Position& position = positions_[order.positions + p];
-      if (position.writer == no_transaction || history_.transactions[position.writer].outcome != Outcome::fail) continue;
+      if (position.writer == no_transaction ||
+          history_.transactions[position.writer].outcome != Outcome::fail)
+        continue;
       if (position.next == order.length) break;
       const std::uint32_t value = longest(Key(k))[p];
       if (std::as_const(writes_).find(Key(k), Value(value))->position != p + 1) continue;
       found.add(anomaly::dirty_update, [&] {
         const std::uint32_t later = longest(Key(k))[position.next];
-        return Finding{.subject = std::string(key),
-                       .witness = {position.writer, positions_[order.positions + position.next].writer},
-                       .sentence = "The aborted " + name_of(history_, position.writer) + " appended " +
-                                   history_.value_text(Value(value)) + " to " + std::string(key) + ", and the committed " +
-                                   name_of(history_, positions_[order.positions + position.next].writer) + " appended " +
-                                   history_.value_text(Value(later)) + " on top of it."};
+        return Finding{
+            .subject = std::string(key),
+            .witness = {position.writer, positions_[order.positions + position.next].writer},
+            .sentence = "The aborted " + name_of(history_, position.writer) + " appended " +
+                        history_.value_text(Value(value)) + " to " + std::string(key) +
+                        ", and the committed " +
+                        name_of(history_, positions_[order.positions + position.next].writer) +
+                        " appended " + history_.value_text(Value(later)) + " on top of it."};
       });
     }
   }
@@ -253,7 +275,8 @@ bool ListVersions::own(std::uint32_t transaction, const MicroOperation& read) co
 }
 
 void ListVersions::add_edges(EdgeList& edges) const {
-  std::vector<std::uint64_t> last_readers;  // The readers of lists that have no known later version. Each entry is key << 32 | transaction.
+  // The readers of lists that have no known later version. Each entry is key << 32 | transaction.
+  std::vector<std::uint64_t> last_readers;
   add_read_edges(edges, last_readers);
   std::sort(last_readers.begin(), last_readers.end());
   last_readers.erase(std::unique(last_readers.begin(), last_readers.end()), last_readers.end());
@@ -300,20 +323,23 @@ std::vector<std::uint32_t> ListVersions::unseen_writers(Key key) const {
   return writers;
 }
 
-void ListVersions::add_version_edges(EdgeList& edges, std::span<const std::uint64_t> last_readers) const {
+void ListVersions::add_version_edges(EdgeList& edges,
+                                     std::span<const std::uint64_t> last_readers) const {
   auto reader = last_readers.begin();
   std::vector<std::uint32_t> readers;
   for (std::uint32_t key = 0; key < orders_.size(); ++key) {
     const Order& order = orders_[key];
     std::uint32_t last = no_transaction;
-    for (std::uint32_t p = positions_[order.positions].next; p < order.length; p = positions_[order.positions + p + 1].next) {
+    for (std::uint32_t p = positions_[order.positions].next; p < order.length;
+         p = positions_[order.positions + p + 1].next) {
       const std::uint32_t writer = positions_[order.positions + p].writer;
       if (last != no_transaction && last != writer) edges.add(last, writer, EdgeKind::ww);
       last = writer;
     }
 
     readers.clear();
-    for (; reader != last_readers.end() && *reader >> 32 == key; ++reader) readers.push_back(static_cast<std::uint32_t>(*reader));
+    for (; reader != last_readers.end() && *reader >> 32 == key; ++reader)
+      readers.push_back(static_cast<std::uint32_t>(*reader));
 
     const std::vector<std::uint32_t> unseen = unseen_writers(Key(key));
     if (unseen.empty()) continue;
@@ -332,8 +358,10 @@ Evidence ListVersions::evidence(std::uint32_t from, std::uint32_t to, EdgeKind k
       evidence = ww_evidence(from, operation);
     } else if (operation.function() == Function::read_list && kind == EdgeKind::wr) {
       const Write* write = last_write(operation);
-      if (write != nullptr && write->transaction() == from) evidence = {operation.key(), Value(write->value), nil, true};
-    } else if (operation.function() == Function::read_list && kind == EdgeKind::rw && !own(from, operation)) {
+      if (write != nullptr && write->transaction() == from)
+        evidence = {operation.key(), Value(write->value), nil, true};
+    } else if (operation.function() == Function::read_list && kind == EdgeKind::rw &&
+               !own(from, operation)) {
       evidence = rw_evidence(operation, to);
     }
     if (evidence.found) return evidence;

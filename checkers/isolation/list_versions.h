@@ -3,12 +3,14 @@
 // missing from that list came later.
 //
 // What is derived from it, for transactions that took effect:
-//   ww  the writer of a version -> the writer of the next version; the last version's writer -> every writer never seen
+//   ww  the writer of a version -> the writer of the next version; the last version's writer ->
+//       every writer never seen
 //   wr  the writer of the last element of a list -> every reader of that list
-//   rw  a reader of a list -> the writer of the next version; of the whole list: every writer never seen
-// A list that is not a prefix of the longest one contradicts the order and contributes only its wr edge; a key with such a list
-// says nothing about writers never seen. Each pass goes through the history once, in its order, and touches the keys of the
-// moment only.
+//   rw  a reader of a list -> the writer of the next version; of the whole list: every writer never
+//       seen
+// A list that is not a prefix of the longest one contradicts the order and contributes only its wr
+// edge; a key with such a list says nothing about writers never seen. Each pass goes through the
+// history once, in its order, and touches the keys of the moment only.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +40,8 @@ class ListVersions {
 
   // The checks of single transactions use these functions (list_reads.h).
 
-  /// Whether the list that the read operation `operation` of an ok transaction returned is a prefix of the longest.
+  /// Whether the list that the read operation `operation` of an ok transaction returned is a prefix
+  /// of the longest.
   bool fits(std::uint32_t operation) const { return !misfit_[operation]; }
   /// Returns the write of a list's last element, or nullptr.
   const Write* last_write(const MicroOperation& read) const;
@@ -60,7 +63,8 @@ class ListVersions {
     std::uint32_t read = no_operation;  // The read that returned the longest list.
     std::uint32_t length = 0;
     std::uint32_t duplicate = no_operation;  // The position of the first repeated element.
-    std::uint32_t misfit = no_operation;  // The first read that is incompatible with the longest list.
+    // The first read that is incompatible with the longest list.
+    std::uint32_t misfit = no_operation;
     std::size_t positions = 0;  // The index of the key's first entry in positions_.
   };
   struct Garbage {
@@ -92,7 +96,8 @@ class ListVersions {
   std::vector<Order> orders_;  // The version order of each key.
   std::vector<Position> positions_;
   std::vector<bool> misfit_;  // Whether each operation is an incompatible read.
-  std::vector<Garbage> garbage_;  // The first read of each (key, value) pair that was never written.
+  /// The first read of each (key, value) pair that was never written.
+  std::vector<Garbage> garbage_;
   std::vector<Garbage> aborted_;  // The values that were read although their transactions failed.
 };
 

@@ -42,7 +42,7 @@ class RegisterReader {
   struct KeyState {
     std::uint32_t transaction = no_transaction;
     std::uint32_t touch = 0;  // An index into the list of touches.
-    Value last = nil;  // The value that the latest operation read or wrote.
+    Value last = nil;         // The value that the latest operation read or wrote.
   };
 
   void look_at(std::uint32_t t) {
@@ -74,7 +74,8 @@ class RegisterReader {
           touch.read = operation.value();
         }
         read(t, i);
-        if (!first && key.last != operation.value() && !internal_) report_internal(t, operation, key.last);
+        if (!first && key.last != operation.value() && !internal_)
+          report_internal(t, operation, key.last);
       }
       key.last = operation.value();
     }
@@ -108,7 +109,8 @@ class RegisterReader {
     found_.add(anomaly::internal, [&] {
       return Finding{.subject = key_text(read.key()),
                      .witness = {t},
-                     .sentence = name_of(history_, t) + " read " + history_.version_text(read.key(), read.value()) + " from " +
+                     .sentence = name_of(history_, t) + " read " +
+                                 history_.version_text(read.key(), read.value()) + " from " +
                                  key_text(read.key()) + ", which it had itself left at " +
                                  history_.version_text(read.key(), expected) + "."};
     });
@@ -119,7 +121,8 @@ class RegisterReader {
     found_.add(anomaly::future_read, [&] {
       return Finding{.subject = key_text(read.key()),
                      .witness = {t},
-                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
+                     .sentence = name_of(history_, t) + " read " +
+                                 history_.value_text(read.value()) + " from " +
                                  key_text(read.key()) + " before it wrote it."};
     });
   }
@@ -128,16 +131,19 @@ class RegisterReader {
     found_.add(anomaly::intermediate_read, [&] {
       return Finding{.subject = key_text(read.key()),
                      .witness = {writer, t},
-                     .sentence = name_of(history_, t) + " read " + history_.value_text(read.value()) + " from " +
-                                 key_text(read.key()) + ", which was not the last value that " + name_of(history_, writer) +
-                                 " wrote to it."};
+                     .sentence = name_of(history_, t) + " read " +
+                                 history_.value_text(read.value()) + " from " +
+                                 key_text(read.key()) + ", which was not the last value that " +
+                                 name_of(history_, writer) + " wrote to it."};
     });
   }
 
   void report_bad_reads() {
     const auto once = [](std::vector<BadRead>& reads) {
       std::sort(reads.begin(), reads.end());
-      const auto same = [](const BadRead& a, const BadRead& b) { return a.key == b.key && a.value == b.value; };
+      const auto same = [](const BadRead& a, const BadRead& b) {
+        return a.key == b.key && a.value == b.value;
+      };
       reads.erase(std::unique(reads.begin(), reads.end(), same), reads.end());
     };
     once(garbage_);
@@ -147,8 +153,9 @@ class RegisterReader {
       found_.add(anomaly::garbage_read, [&] {
         return Finding{.subject = key_text(bad.key),
                        .witness = {bad.reader},
-                       .sentence = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
-                                   key_text(bad.key) + ", which no transaction wrote."};
+                       .sentence = name_of(history_, bad.reader) + " read " +
+                                   history_.value_text(bad.value) + " from " + key_text(bad.key) +
+                                   ", which no transaction wrote."};
       });
     }
 
@@ -157,8 +164,9 @@ class RegisterReader {
         const std::uint32_t writer = writes_.find(bad.key, bad.value)->transaction();
         return Finding{.subject = key_text(bad.key),
                        .witness = {writer, bad.reader},
-                       .sentence = name_of(history_, bad.reader) + " read " + history_.value_text(bad.value) + " from " +
-                                   key_text(bad.key) + ", which the aborted " + name_of(history_, writer) + " wrote."};
+                       .sentence = name_of(history_, bad.reader) + " read " +
+                                   history_.value_text(bad.value) + " from " + key_text(bad.key) +
+                                   ", which the aborted " + name_of(history_, writer) + " wrote."};
       });
     }
   }
@@ -187,14 +195,17 @@ class RegisterReader {
 
     for (std::size_t i = 0; i < updates.size();) {
       std::size_t end = i + 1;
-      while (end < updates.size() && updates[end].key == updates[i].key && updates[end].read == updates[i].read) ++end;
+      while (end < updates.size() && updates[end].key == updates[i].key &&
+             updates[end].read == updates[i].read)
+        ++end;
       if (end - i > 1) {
         found_.add(anomaly::lost_update, [&] {
           constexpr std::size_t shown = 4;
           Finding finding{.subject = key_text(updates[i].key),
                           .sentence = std::to_string(end - i) + " transactions read " +
-                                      history_.version_text(updates[i].key, updates[i].read) + " from " +
-                                      key_text(updates[i].key) + ", and each replaced it:"};
+                                      history_.version_text(updates[i].key, updates[i].read) +
+                                      " from " + key_text(updates[i].key) +
+                                      ", and each replaced it:"};
           for (std::size_t j = i; j < std::min(end, i + shown); ++j) {
             finding.witness.push_back(updates[j].transaction);
             finding.sentence += (j == i ? " " : "; ") + name_of(history_, updates[j].transaction);
@@ -222,7 +233,8 @@ class RegisterReader {
 
 }  // namespace
 
-RegisterReads read_registers(const TransactionHistory& history, const WriteIndex& writes, FindingList& found) {
+RegisterReads read_registers(const TransactionHistory& history, const WriteIndex& writes,
+                             FindingList& found) {
   return RegisterReader(history, writes, found).run();
 }
 

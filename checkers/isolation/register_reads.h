@@ -18,7 +18,7 @@ struct Touch {
   Key key;
   bool has_read = false;
   bool has_write = false;
-  Value read = nil;  // The result of the first operation on the key, if that operation was a read.
+  Value read = nil;   // The result of the first operation on the key, if that operation was a read.
   Value write = nil;  // The value of the last write.
 };
 
@@ -28,6 +28,7 @@ struct RegisterReads {
   std::vector<Touch> touches;
 };
 
-RegisterReads read_registers(const TransactionHistory& history, const WriteIndex& writes, checkers::FindingList& found);
+RegisterReads read_registers(const TransactionHistory& history, const WriteIndex& writes,
+                             checkers::FindingList& found);
 
 }  // namespace faultline::transactions

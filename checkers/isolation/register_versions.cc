@@ -31,8 +31,9 @@ struct RegisterVersions::Event {
   auto operator<=>(const Event&) const = default;
 };
 
-RegisterVersions::RegisterVersions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                                   const RegisterOrders& orders, checkers::FindingList& found)
+RegisterVersions::RegisterVersions(const TransactionHistory& history, const WriteIndex& writes,
+                                   const RegisterReads& reads, const RegisterOrders& orders,
+                                   checkers::FindingList& found)
     : history_(history),
       writes_(writes),
       reads_(reads),
@@ -51,14 +52,17 @@ RegisterVersions::RegisterVersions(const TransactionHistory& history, const Writ
 }
 
 bool RegisterVersions::learn(std::span<const VersionOrder> orders, checkers::FindingList& found) {
-  std::vector<std::tuple<std::uint32_t, Key, Value>> writes;  // The last value that each transaction wrote to each key.
+  // The last value that each transaction wrote to each key.
+  std::vector<std::tuple<std::uint32_t, Key, Value>> writes;
   for (const Touch& touch : reads_.touches) {
     if (touch.has_write) writes.emplace_back(touch.transaction, touch.key, touch.write);
   }
   std::sort(writes.begin(), writes.end());
   const auto left_by = [&](std::uint32_t t, Key key) {
     const auto write = std::lower_bound(writes.begin(), writes.end(), std::tuple(t, key, Value(0)));
-    return write != writes.end() && std::get<0>(*write) == t && std::get<1>(*write) == key ? std::get<2>(*write) : nil;
+    return write != writes.end() && std::get<0>(*write) == t && std::get<1>(*write) == key
+               ? std::get<2>(*write)
+               : nil;
   };
   const std::size_t known = pairs_.size();
   for (const VersionOrder& order : orders) {
@@ -81,7 +85,8 @@ std::span<const Touch> RegisterVersions::touches_of(std::uint32_t t) const {
 std::uint32_t RegisterVersions::version_of(Key key, Value value) const {
   if (value == nil) return no_version;
   const Write* write = writes_.find(key, value);
-  if (write == nullptr || !write->is_final() || !reads_.effective[write->transaction()]) return no_version;
+  if (write == nullptr || !write->is_final() || !reads_.effective[write->transaction()])
+    return no_version;
   return writes_.slot_of(*write);
 }
 
@@ -99,7 +104,8 @@ void RegisterVersions::pair_up(Key key, Value older, Value newer) {
 }
 
 void RegisterVersions::link(const Touch& before, const Touch& after) {
-  pair_up(before.key, before.has_write ? before.write : before.read, after.has_read ? after.read : after.write);
+  pair_up(before.key, before.has_write ? before.write : before.read,
+          after.has_read ? after.read : after.write);
 }
 
 // Links each transaction that touches a key to the transactions on that key that ended before it
@@ -112,14 +118,16 @@ void RegisterVersions::add_pairs_in_order(bool by_process) {
     const Transaction& t = history_.transactions[touch.transaction];
     const std::int32_t process = by_process ? t.process : 0;
     events.push_back({touch.key, process, t.invoke_index, i, false});
-    if (t.outcome == Outcome::ok) events.push_back({touch.key, process, t.completion_index, i, true});
+    if (t.outcome == Outcome::ok)
+      events.push_back({touch.key, process, t.completion_index, i, true});
   }
   std::sort(events.begin(), events.end());
 
   std::deque<const Event*> ended;  // The ended transactions, in order of completion.
   for (std::size_t i = 0; i < events.size(); ++i) {
     const Event& event = events[i];
-    if (i == 0 || event.key != events[i - 1].key || event.process != events[i - 1].process) ended.clear();
+    if (i == 0 || event.key != events[i - 1].key || event.process != events[i - 1].process)
+      ended.clear();
     const Touch& touch = reads_.touches[event.touch];
     if (!event.ended) {
       for (const Event* before : ended) link(reads_.touches[before->touch], touch);
@@ -139,7 +147,9 @@ void RegisterVersions::drop_cyclic(checkers::FindingList& found) {
     edges.build(graph);
     std::vector<std::uint32_t> component;
     ComponentsWork work;
-    find_components(graph, component, work, [](std::uint32_t) { return true; }, [](std::uint32_t, Edge) { return true; });
+    find_components(
+        graph, component, work, [](std::uint32_t) { return true; },
+        [](std::uint32_t, Edge) { return true; });
     for (const Pair& pair : pairs_) {
       if (component[pair.older] != component[pair.newer]) continue;
       cyclic_[history_.operations[writes_.slot(pair.older).operation].key().value()] = true;
@@ -155,7 +165,8 @@ void RegisterVersions::drop_cyclic(checkers::FindingList& found) {
     found.add(anomaly::cyclic_versions, [&] {
       const std::string name(history_.key_name(Key(key)));
       return Finding{.subject = name,
-                     .sentence = "Under the assumed order of its versions some value of " + name + " would precede itself."};
+                     .sentence = "Under the assumed order of its versions some value of " + name +
+                                 " would precede itself."};
     });
   }
 }
@@ -164,10 +175,12 @@ void RegisterVersions::add_edges(EdgeList& edges) const {
   for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
     if (history_.transactions[t].outcome != Outcome::ok) continue;
     for (const MicroOperation& operation : history_.operations_of(t)) {
-      if (operation.function() != Function::read_register || operation.value() == nil || !writes_.usable(operation.key()))
+      if (operation.function() != Function::read_register || operation.value() == nil ||
+          !writes_.usable(operation.key()))
         continue;
       const Write* write = writes_.find(operation.key(), operation.value());
-      if (write == nullptr || write->transaction() == t || !reads_.effective[write->transaction()]) continue;
+      if (write == nullptr || write->transaction() == t || !reads_.effective[write->transaction()])
+        continue;
       edges.add(write->transaction(), t, EdgeKind::wr);
     }
   }
@@ -177,7 +190,8 @@ void RegisterVersions::add_edges(EdgeList& edges) const {
 
 void RegisterVersions::add_pair_edges(EdgeList& edges) const {
   if (pairs_.empty()) return;
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // Each entry is (version, transaction).
+  // Each entry is (version, transaction).
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;
   for (const Touch& touch : reads_.touches) {
     if (!touch.has_read) continue;
     const std::uint32_t version = version_of(touch.key, touch.read);
@@ -201,16 +215,19 @@ void RegisterVersions::add_pair_edges(EdgeList& edges) const {
     }
 
     while (reader != readers.end() && reader->first < older) ++reader;
-    for (; reader != readers.end() && reader->first == older; ++reader) from.push_back(reader->second);
+    for (; reader != readers.end() && reader->first == older; ++reader)
+      from.push_back(reader->second);
     std::sort(to.begin(), to.end());
     edges.add_product(from, to, EdgeKind::rw);
   }
 }
 
 void RegisterVersions::add_nil_edges(EdgeList& edges) const {
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;  // Each entry is (key, transaction).
+  // Each entry is (key, transaction).
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> readers;
   for (const Touch& touch : reads_.touches) {
-    if (touch.has_read && touch.read == nil) readers.emplace_back(touch.key.value(), touch.transaction);
+    if (touch.has_read && touch.read == nil)
+      readers.emplace_back(touch.key.value(), touch.transaction);
   }
   std::sort(readers.begin(), readers.end());
 
@@ -220,9 +237,12 @@ void RegisterVersions::add_nil_edges(EdgeList& edges) const {
     const std::uint32_t key = reader->first;
     from.clear();
     to.clear();
-    for (; reader != readers.end() && reader->first == key; ++reader) from.push_back(reader->second);
+    for (; reader != readers.end() && reader->first == key; ++reader)
+      from.push_back(reader->second);
     for (const Write& write : writes_.slots_of(Key(key))) {
-      if (write.operation == no_operation || !write.is_final() || !reads_.effective[write.transaction()]) continue;
+      if (write.operation == no_operation || !write.is_final() ||
+          !reads_.effective[write.transaction()])
+        continue;
       to.push_back(write.transaction());
     }
     std::sort(to.begin(), to.end());
@@ -233,10 +253,12 @@ void RegisterVersions::add_nil_edges(EdgeList& edges) const {
 Evidence RegisterVersions::evidence(std::uint32_t from, std::uint32_t to, EdgeKind kind) const {
   if (kind == EdgeKind::wr) {
     for (const MicroOperation& operation : history_.operations_of(to)) {
-      if (operation.function() != Function::read_register || operation.value() == nil || !writes_.usable(operation.key()))
+      if (operation.function() != Function::read_register || operation.value() == nil ||
+          !writes_.usable(operation.key()))
         continue;
       const Write* write = writes_.find(operation.key(), operation.value());
-      if (write != nullptr && write->transaction() == from) return {operation.key(), operation.value(), nil, true};
+      if (write != nullptr && write->transaction() == from)
+        return {operation.key(), operation.value(), nil, true};
     }
     return {};
   }
@@ -250,10 +272,12 @@ Evidence RegisterVersions::evidence(std::uint32_t from, std::uint32_t to, EdgeKi
   for (const Touch& touch : touches_of(from)) {
     if (kind == EdgeKind::ww ? !touch.has_write : !touch.has_read) continue;
     const Value older = kind == EdgeKind::ww ? touch.write : touch.read;
-    const auto written = std::lower_bound(newer.begin(), newer.end(), std::pair(touch.key, Value(0)));
+    const auto written =
+        std::lower_bound(newer.begin(), newer.end(), std::pair(touch.key, Value(0)));
     if (written == newer.end() || written->first != touch.key) continue;
     const Pair pair{version_of(touch.key, older), version_of(touch.key, written->second)};
-    const bool known = older == nil ? kind == EdgeKind::rw : std::binary_search(pairs_.begin(), pairs_.end(), pair);
+    const bool known = older == nil ? kind == EdgeKind::rw
+                                    : std::binary_search(pairs_.begin(), pairs_.end(), pair);
     if (known) return {touch.key, older, written->second, true};
   }
   return {};

@@ -30,8 +30,9 @@ namespace faultline::transactions {
 class RegisterVersions {
  public:
   /// Keeps references to all but `orders`.
-  RegisterVersions(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                   const RegisterOrders& orders, checkers::FindingList& found);
+  RegisterVersions(const TransactionHistory& history, const WriteIndex& writes,
+                   const RegisterReads& reads, const RegisterOrders& orders,
+                   checkers::FindingList& found);
 
   /// Adds further known version orders. Returns: whether any of them was new.
   bool learn(std::span<const VersionOrder> orders, checkers::FindingList& found);
@@ -64,7 +65,7 @@ class RegisterVersions {
   const RegisterReads& reads_;
   std::vector<std::uint32_t> touch_rows_;  // The index of each transaction's first touch.
   std::vector<Pair> pairs_;                // sorted
-  std::vector<bool> cyclic_;  // Whether each key's version order has a cycle.
+  std::vector<bool> cyclic_;               // Whether each key's version order has a cycle.
 };
 
 }  // namespace faultline::transactions

@@ -24,6 +24,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle);
 /// Returns the cycle as a Graphviz digraph, with a box for each transaction and an edge, with its
 /// kind and proof, for each dependency. It has at most `transactions_max` boxes. The omitted
 /// transactions become one box that shows their number.
-std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle, std::uint32_t transactions_max = 40);
+std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
+                      std::uint32_t transactions_max = 40);
 
 }  // namespace faultline::transactions

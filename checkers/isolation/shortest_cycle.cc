@@ -11,7 +11,8 @@ constexpr std::uint32_t starts_between_questions = 64;
 
 }  // namespace
 
-std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, std::span<const std::uint32_t> starts) {
+std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query,
+                                                     std::span<const std::uint32_t> starts) {
   if (seen_.size() < query.graph.node_count()) seen_.resize(query.graph.node_count(), 0);
   exhaustive_ = true;
   visited_ = 0;
@@ -25,16 +26,18 @@ std::vector<ShortestCycle::Step> ShortestCycle::find(const CycleQuery& query, st
       // Most edges lead forward. So a thorough search tries the start nodes in reverse order, and
       // soon meets nodes that it has already searched.
       const std::uint32_t start = thorough ? starts[starts.size() - 1 - i] : starts[i];
-      const std::uint32_t longest = best.empty() ? no_node : static_cast<std::uint32_t>(best.size()) - 1;
+      const std::uint32_t longest =
+          best.empty() ? no_node : static_cast<std::uint32_t>(best.size()) - 1;
       if (longest < query.shortest_possible) return best;
 
-      const Search result = search(query, start, longest, thorough ? left : std::min(left, first_round_edges));
+      const Search result =
+          search(query, start, longest, thorough ? left : std::min(left, first_round_edges));
       left -= std::min(left, visited_);
       if (result == Search::found) best = path(query);
       if (thorough) done_[start] = true;
 
-      const bool stop = query.out_of_budget != nullptr && *query.out_of_budget && ++asked % starts_between_questions == 0 &&
-                        (*query.out_of_budget)();
+      const bool stop = query.out_of_budget != nullptr && *query.out_of_budget &&
+                        ++asked % starts_between_questions == 0 && (*query.out_of_budget)();
       if (left != 0 && !stop) continue;
       exhaustive_ = false;
       return best;
@@ -53,15 +56,17 @@ void ShortestCycle::reach(const CycleQuery& query, std::uint32_t from, KindSet k
   if (done_[node]) kinds &= ~query.first;
   for (const Edge edge : edges) {
     const std::uint32_t target = edge.target();
-    if (!edge.is_in(kinds) || query.label[target] != query.label[node] || seen_[target] == searches_) continue;
+    if (!edge.is_in(kinds) || query.label[target] != query.label[node] ||
+        seen_[target] == searches_)
+      continue;
     seen_[target] = searches_;
     (later ? next_ : level_).push_back(static_cast<std::uint32_t>(reached_.size()));
     reached_.push_back({target, from, edge.kind()});
   }
 }
 
-ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32_t start, std::uint32_t longest,
-                                            std::uint64_t edges_max) {
+ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32_t start,
+                                            std::uint32_t longest, std::uint64_t edges_max) {
   if (++searches_ == 0) {
     std::fill(seen_.begin(), seen_.end(), 0);
     searches_ = 1;
@@ -79,7 +84,8 @@ ShortestCycle::Search ShortestCycle::search(const CycleQuery& query, std::uint32
     // Expand all relays first. The nodes that they lead to are on this level, and must not be
     // assigned to a later level.
     for (std::size_t i = 0; i < level_.size(); ++i) {
-      if (reached_[level_[i]].node >= query.first_relay) reach(query, level_[i], kind_set(EdgeKind::relay), false);
+      if (reached_[level_[i]].node >= query.first_relay)
+        reach(query, level_[i], kind_set(EdgeKind::relay), false);
     }
 
     for (const std::uint32_t index : level_) {

@@ -1,9 +1,10 @@
 // Uses breadth-first searches to find the shortest cycle whose first edge has a kind from one set
 // and whose other edges have kinds from another set.
 //
-// Edges out of relays have no length. A first round gives every start a few steps only: most cycles are short, and knowing one
-// bounds the depth of the second round, which searches all starts. Both rounds stop at a limit of edges visited, so that the work
-// is bounded and the same on every machine.
+// Edges out of relays have no length. A first round gives every start a few steps only: most cycles
+// are short, and knowing one bounds the depth of the second round, which searches all starts. Both
+// rounds stop at a limit of edges visited, so that the work is bounded and the same on every
+// machine.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ namespace faultline::transactions {
 struct CycleQuery {
   const DependencyGraph& graph;
   std::span<const std::uint32_t> label;  // Edges between nodes with different labels are ignored.
-  std::uint32_t first_relay = 0;  // Nodes with this index or higher are relays.
+  std::uint32_t first_relay = 0;         // Nodes with this index or higher are relays.
   KindSet first = 0;
   KindSet rest = 0;
   std::uint32_t shortest_possible = 2;
@@ -34,7 +35,8 @@ class ShortestCycle {
     EdgeKind edge = EdgeKind::ww;
   };
 
-  /// A shortest cycle through one of `starts`, beginning there; empty if there is none, or none was found within the limit.
+  /// A shortest cycle through one of `starts`, beginning there; empty if there is none, or none was
+  /// found within the limit.
   std::vector<Step> find(const CycleQuery& query, std::span<const std::uint32_t> starts);
   /// Returns whether the last find() finished its search without being cut short.
   bool exhaustive() const { return exhaustive_; }
@@ -47,15 +49,17 @@ class ShortestCycle {
   };
   enum class Search : std::uint8_t { found, none, gave_up };
 
-  Search search(const CycleQuery& query, std::uint32_t start, std::uint32_t longest, std::uint64_t edges_max);
+  Search search(const CycleQuery& query, std::uint32_t start, std::uint32_t longest,
+                std::uint64_t edges_max);
   void reach(const CycleQuery& query, std::uint32_t from, KindSet kinds, bool later);
   std::vector<Step> path(const CycleQuery& query) const;
 
-  std::vector<bool> done_;  // Whether each node has been fully searched as a start node.
+  std::vector<bool> done_;           // Whether each node has been fully searched as a start node.
   std::vector<std::uint32_t> seen_;  // The number of the last search that reached each node.
   std::uint32_t searches_ = 0;
   std::vector<Reached> reached_;  // All nodes that the current search has reached.
-  std::vector<std::uint32_t> level_;  // The indices into reached_ of the nodes at the current distance. next_ holds the next distance.
+  /// The indices into reached_ of the nodes at the current distance. next_ holds the next distance.
+  std::vector<std::uint32_t> level_;
   std::vector<std::uint32_t> next_;
   std::uint32_t goal_ = 0;  // The index in reached_ at which the search returned to the start node.
   std::uint64_t visited_ = 0;

@@ -25,7 +25,8 @@ std::string TransactionHistory::value_text(Value value) const {
 }
 
 Key TransactionHistoryBuilder::key(std::string_view name) {
-  const auto [it, added] = key_ids_.try_emplace(std::string(name), Key(static_cast<std::uint32_t>(history_.keys.size())));
+  const auto [it, added] = key_ids_.try_emplace(
+      std::string(name), Key(static_cast<std::uint32_t>(history_.keys.size())));
   if (added && history_.keys.size() == keys_max) {
     full_ = true;
     key_ids_.erase(it);
@@ -36,7 +37,8 @@ Key TransactionHistoryBuilder::key(std::string_view name) {
 }
 
 Value TransactionHistoryBuilder::value(std::int64_t number) {
-  if (number >= 0 && number < std::int64_t{first_text}) return Value(static_cast<std::uint32_t>(number));
+  if (number >= 0 && number < std::int64_t{first_text})
+    return Value(static_cast<std::uint32_t>(number));
   return value(std::string_view(std::to_string(number)));
 }
 
@@ -57,7 +59,8 @@ TransactionId TransactionHistoryBuilder::invoke(std::int32_t process, std::uint3
   if (history_.transactions.size() >= indices / 2) full_ = true;
   if (full_) return TransactionId(no_event);
   const TransactionId id(static_cast<std::uint32_t>(history_.transactions.size()));
-  history_.transactions.push_back({.process = process, .invoke_index = history_.event_count++, .source = source});
+  history_.transactions.push_back(
+      {.process = process, .invoke_index = history_.event_count++, .source = source});
   return id;
 }
 
@@ -71,10 +74,12 @@ void TransactionHistoryBuilder::read_list(Key key, std::span<const Value> list) 
   add(Function::read_list, key, first, static_cast<std::uint32_t>(list.size()));
 }
 
-void TransactionHistoryBuilder::add(Function function, Key key, std::uint32_t argument, std::uint32_t count) {
+void TransactionHistoryBuilder::add(Function function, Key key, std::uint32_t argument,
+                                    std::uint32_t count) {
   if (history_.operations.size() >= indices) full_ = true;
   if (full_) return;
-  const std::uint32_t key_and_function = key.value() << MicroOperation::function_bits | static_cast<std::uint32_t>(function);
+  const std::uint32_t key_and_function =
+      key.value() << MicroOperation::function_bits | static_cast<std::uint32_t>(function);
   history_.operations.push_back({key_and_function, argument, count});
 }
 

@@ -41,20 +41,23 @@ inline constexpr Value nil{std::numeric_limits<std::uint32_t>::max()};
 enum class Workload : std::uint8_t { list_append, rw_register };
 
 enum class Function : std::uint8_t {
-  append,  // Appends a value to a list.
-  write,  // Sets a register.
-  read_list,  // Reads a list, which may be empty.
+  append,         // Appends a value to a list.
+  write,          // Sets a register.
+  read_list,      // Reads a list, which may be empty.
   read_register,  // Reads a register's value, which may be nil.
-  read_unknown,  // A read with an unknown result, in an indefinite or failed transaction.
+  read_unknown,   // A read with an unknown result, in an indefinite or failed transaction.
 };
 
 struct MicroOperation {
   std::uint32_t key_and_function = 0;
-  std::uint32_t argument = 0;  // A value, or the index of a list's first element in TransactionHistory::elements.
+  /// A value, or the index of a list's first element in TransactionHistory::elements.
+  std::uint32_t argument = 0;
   std::uint32_t count = 0;  // The number of elements in the list.
 
   Key key() const { return Key(key_and_function >> function_bits); }
-  Function function() const { return static_cast<Function>(key_and_function & ((1u << function_bits) - 1)); }
+  Function function() const {
+    return static_cast<Function>(key_and_function & ((1u << function_bits) - 1));
+  }
   /// Returns the value of an append, a write or a read_register.
   Value value() const { return Value(argument); }
   bool is_write() const { return function() == Function::append || function() == Function::write; }
@@ -66,9 +69,9 @@ struct Transaction {
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = checkers::no_event;
-  std::uint32_t first = 0;  // The index of the transaction's first micro-operation.
+  std::uint32_t first = 0;   // The index of the transaction's first micro-operation.
   std::uint32_t source = 0;  // The index of the transaction's operation in the source file.
-  std::uint32_t count = 0;  // The number of micro-operations.
+  std::uint32_t count = 0;   // The number of micro-operations.
   checkers::Outcome outcome = checkers::Outcome::indefinite;
 };
 
@@ -99,17 +102,20 @@ struct TransactionHistory {
   std::string value_text(Value value) const;
   Value initial_of(Key key) const { return initial.empty() ? nil : initial[key.value()]; }
   /// Formats a register's version as it appears in the source file.
-  std::string version_text(Key key, Value value) const { return value_text(value == nil ? initial_of(key) : value); }
+  std::string version_text(Key key, Value value) const {
+    return value_text(value == nil ? initial_of(key) : value);
+  }
 };
 
 struct TransactionIdTag;
 /// A transaction of a builder: the index it has in TransactionHistory::transactions.
 using TransactionId = Strong<TransactionIdTag, std::uint32_t>;
 
-/// Builds a history from events in their order. A transaction's micro-operations are added right before it is completed:
+/// Builds a history from events in their order. A transaction's micro-operations are added right
+/// before it is completed:
 ///
-///     const TransactionId id = builder.invoke(process, source);      // when the invocation is met in the file
-///     ...
+///     const TransactionId id = builder.invoke(process, source);      // when the invocation is met
+///     in the file ...
 ///     builder.append(key, value);                                    // when its completion is met
 ///     builder.read_list(other, elements);
 ///     builder.complete(id, checkers::Outcome::ok);
@@ -157,7 +163,8 @@ class TransactionHistoryBuilder {
   TransactionHistory history_;
   std::unordered_map<std::string, Key> key_ids_;
   std::unordered_map<std::string, Value> text_ids_;
-  std::uint32_t first_ = 0;  // The index of the first micro-operation of the next transaction to end.
+  /// The index of the first micro-operation of the next transaction to end.
+  std::uint32_t first_ = 0;
   bool full_ = false;
 };
 

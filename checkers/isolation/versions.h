@@ -1,4 +1,5 @@
-// What the analyses of the two workloads have in common: which transactions took effect, and how an edge is proved.
+// What the analyses of the two workloads have in common: which transactions took effect, and how an
+// edge is proved.
 #pragma once
 
 #include <cstdint>

@@ -45,10 +45,12 @@ enum class VisibilityOutcome : std::uint8_t { decided, too_many_sessions, out_of
 /// Reports read-committed-cycle, read-atomic-cycle or causal-cycle, as far as the level requires,
 /// and adds their cycles to `cycles`. A name ends in -process if only session order closes the
 /// cycle. If the versions are known, read-committed-cycle is not checked.
-VisibilityOutcome check_visibility(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                                  const VisibilityQuestion& question, checkers::FindingList& found, std::vector<Cycle>& cycles);
+VisibilityOutcome check_visibility(const TransactionHistory& history, const WriteIndex& writes,
+                                   const RegisterReads& reads, const VisibilityQuestion& question,
+                                   checkers::FindingList& found, std::vector<Cycle>& cycles);
 
 /// Returns the writes of transactions over lists, in the format of `RegisterReads::touches`.
-std::vector<Touch> appends_by_transaction(const TransactionHistory& history, const Effective& effective);
+std::vector<Touch> appends_by_transaction(const TransactionHistory& history,
+                                          const Effective& effective);
 
 }  // namespace faultline::transactions

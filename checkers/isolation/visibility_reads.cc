@@ -6,7 +6,8 @@ namespace faultline::transactions {
 
 using checkers::Outcome;
 
-VisibilityReads::VisibilityReads(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
+VisibilityReads::VisibilityReads(const TransactionHistory& history, const WriteIndex& writes,
+                                 const RegisterReads& reads,
                                  const std::function<bool()>& out_of_budget)
     : history_(history), out_of_budget_(out_of_budget) {
   collect_reads(writes, reads);
@@ -23,7 +24,8 @@ void VisibilityReads::collect_reads(const WriteIndex& writes, const RegisterRead
       bool nothing = false;
       const Write* write = write_seen(t, operation, writes, nothing);
       if (nothing) reads_.push_back({.key = operation.key(), .writer = initial()});
-      if (write == nullptr || write->transaction() == t || !reads.effective[write->transaction()]) continue;
+      if (write == nullptr || write->transaction() == t || !reads.effective[write->transaction()])
+        continue;
       reads_.push_back({operation.key(), write->transaction(), Value(write->value)});
     }
   }
@@ -32,8 +34,8 @@ void VisibilityReads::collect_reads(const WriteIndex& writes, const RegisterRead
 
 // Returns the write whose version `operation` of `t` read, or sets `nothing` if it read the initial
 // state. For a list, the version is the last element that another transaction appended.
-const Write* VisibilityReads::write_seen(std::uint32_t t, const MicroOperation& operation, const WriteIndex& writes,
-                                         bool& nothing) const {
+const Write* VisibilityReads::write_seen(std::uint32_t t, const MicroOperation& operation,
+                                         const WriteIndex& writes, bool& nothing) const {
   if (operation.function() == Function::read_register) {
     nothing = operation.value() == nil;
     return nothing ? nullptr : writes.find(operation.key(), operation.value());
@@ -86,7 +88,8 @@ void VisibilityReads::collect_sessions(const RegisterReads& reads) {
   for (std::uint32_t t = 0; t < transactions; ++t) {
     if (!reads.effective[t]) continue;
     place_in_session(t, sessions.find(history_.transactions[t].process)->second);
-    for (const Key key : written_by(t)) session_writes_.push_back({key, session_[t], position_[t], t});
+    for (const Key key : written_by(t))
+      session_writes_.push_back({key, session_[t], position_[t], t});
   }
   std::sort(session_writes_.begin(), session_writes_.end());
 }
@@ -103,7 +106,8 @@ void VisibilityReads::place_in_session(std::uint32_t t, Session& session) {
 }
 
 bool VisibilityReads::overlaps(std::uint32_t before, std::uint32_t t) const {
-  return before != no_transaction && history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
+  return before != no_transaction &&
+         history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
 }
 
 // Orders the transactions so that each follows its predecessors in its session and the writers that
@@ -138,7 +142,8 @@ std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   return order;
 }
 
-void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order, std::uint32_t first_session, std::uint32_t width) {
+void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order,
+                                     std::uint32_t first_session, std::uint32_t width) {
   clocks_.assign(order.size() * width, 0);
   for (const std::uint32_t t : order) {
     if (!go_on(t)) return;
@@ -147,7 +152,8 @@ void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order, std::
       const std::uint32_t* other = &clocks_[std::size_t{before} * width];
       for (std::uint32_t s = 0; s < width; ++s) clock[s] = std::max(clock[s], other[s]);
       const std::uint32_t session = session_[before];
-      if (session == no_transaction || session < first_session || session - first_session >= width) return;
+      if (session == no_transaction || session < first_session || session - first_session >= width)
+        return;
       clock[session - first_session] = std::max(clock[session - first_session], position_[before]);
     };
     for (const OutsideRead& read : reads_of(t)) {

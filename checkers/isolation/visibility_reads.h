@@ -22,7 +22,7 @@ namespace faultline::transactions {
 struct OutsideRead {
   Key key;
   std::uint32_t writer = no_transaction;  // A transaction that took effect, or the initial state.
-  Value value = nil;  // The version that was read.
+  Value value = nil;                      // The version that was read.
 };
 
 /// `first` must commit before `second`. Both wrote `key`, and `reader` read `key` from `second`
@@ -38,8 +38,8 @@ class VisibilityReads {
  public:
   /// The passes call `out_of_budget` and end early if it returns true. An empty function means no
   /// limit. The function must outlive this object.
-  VisibilityReads(const TransactionHistory& history, const WriteIndex& writes, const RegisterReads& reads,
-                  const std::function<bool()>& out_of_budget);
+  VisibilityReads(const TransactionHistory& history, const WriteIndex& writes,
+                  const RegisterReads& reads, const std::function<bool()>& out_of_budget);
 
   /// Returns whether any pass ended early.
   bool stopped() const { return stopped_; }
@@ -50,7 +50,9 @@ class VisibilityReads {
   std::uint32_t node_count() const { return initial() + 1; }
   std::uint32_t initial() const { return static_cast<std::uint32_t>(history_.transactions.size()); }
   /// Returns the reads of `t`, in the order in which `t` made them.
-  std::span<const OutsideRead> reads_of(std::uint32_t t) const { return row(reads_, read_rows_, t); }
+  std::span<const OutsideRead> reads_of(std::uint32_t t) const {
+    return row(reads_, read_rows_, t);
+  }
   /// Returns the keys that `t` wrote, in ascending order.
   std::span<const Key> written_by(std::uint32_t t) const { return row(written_, written_rows_, t); }
   /// Returns the ok transaction before `t` in its session, or no_transaction. A process whose
@@ -60,12 +62,16 @@ class VisibilityReads {
   /// A writer that T read from earlier is visible to its later reads.
   template <class Visit>
   void infer_committed(Visit visit);
-  /// A writer that T read from is visible to all its reads; with `sessions`, so is what precedes it in its session.
+  /// A writer that T read from is visible to all its reads; with `sessions`, so is what precedes it
+  /// in its session.
   template <class Visit>
   void infer_atomic(bool sessions, Visit visit);
   /// Whether infer_causal is affordable: it takes transactions times sessions steps.
-  bool causal_is_affordable() const { return std::uint64_t{initial()} * sessions_ <= causal_steps_max; }
-  /// Everything that precedes T in sessions and wr is visible to its reads. Visits nothing if these two have a cycle.
+  bool causal_is_affordable() const {
+    return std::uint64_t{initial()} * sessions_ <= causal_steps_max;
+  }
+  /// Everything that precedes T in sessions and wr is visible to its reads. Visits nothing if these
+  /// two have a cycle.
   template <class Visit>
   void infer_causal(Visit visit);
 
@@ -74,11 +80,13 @@ class VisibilityReads {
   static constexpr std::uint32_t transactions_per_look = 1u << 14;
 
   bool go_on(std::uint32_t t) {
-    if (asks_ && t % transactions_per_look == 0 && out_of_budget_ && out_of_budget_()) stopped_ = true;
+    if (asks_ && t % transactions_per_look == 0 && out_of_budget_ && out_of_budget_())
+      stopped_ = true;
     return !stopped_;
   }
 
-  static constexpr std::uint64_t causal_steps_max = 20'000'000'000;  // This many steps take about ten seconds.
+  /// This many steps take about ten seconds.
+  static constexpr std::uint64_t causal_steps_max = 20'000'000'000;
 
   struct KeyMark {
     std::uint32_t transaction = no_transaction;
@@ -96,13 +104,15 @@ class VisibilityReads {
   struct Session {
     std::uint32_t number = 0;
     std::uint32_t last = no_transaction;  // The session's last ok transaction so far.
-    std::uint32_t final = no_transaction;  // The last transaction of the whole session that took effect.
+    // The last transaction of the whole session that took effect.
+    std::uint32_t final = no_transaction;
     std::uint32_t length = 0;
     bool overlaps = false;
   };
 
   template <class T>
-  std::span<const T> row(const std::vector<T>& items, const std::vector<std::uint32_t>& rows, std::uint32_t t) const {
+  std::span<const T> row(const std::vector<T>& items, const std::vector<std::uint32_t>& rows,
+                         std::uint32_t t) const {
     return std::span(items).subspan(rows[t], rows[t + 1] - rows[t]);
   }
   bool writes_key(std::uint32_t t, Key key) const {
@@ -110,13 +120,15 @@ class VisibilityReads {
     return std::binary_search(keys.begin(), keys.end(), key);
   }
   void collect_reads(const WriteIndex& writes, const RegisterReads& reads);
-  const Write* write_seen(std::uint32_t t, const MicroOperation& operation, const WriteIndex& writes, bool& nothing) const;
+  const Write* write_seen(std::uint32_t t, const MicroOperation& operation,
+                          const WriteIndex& writes, bool& nothing) const;
   void collect_writes(const RegisterReads& reads);
   void collect_sessions(const RegisterReads& reads);
   void place_in_session(std::uint32_t t, Session& session);
   bool overlaps(std::uint32_t before, std::uint32_t t) const;
   std::vector<std::uint32_t> causal_order() const;
-  void advance_clocks(std::span<const std::uint32_t> order, std::uint32_t first_session, std::uint32_t width);
+  void advance_clocks(std::span<const std::uint32_t> order, std::uint32_t first_session,
+                      std::uint32_t width);
   template <class Visit>
   void visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const;
   template <class Visit>
@@ -133,8 +145,10 @@ class VisibilityReads {
   std::vector<Key> written_;
   std::vector<std::uint32_t> written_rows_;
   std::vector<std::uint32_t> session_before_;
-  std::vector<std::uint32_t> session_;  // The session of each transaction, or no_transaction if it has none.
-  std::vector<std::uint32_t> position_;  // The position of each transaction in its session, starting at 1.
+  /// The session of each transaction, or no_transaction if it has none.
+  std::vector<std::uint32_t> session_;
+  /// The position of each transaction in its session, starting at 1.
+  std::vector<std::uint32_t> position_;
   std::uint32_t sessions_ = 0;
   std::vector<KeyMark> marks_;  // One mark for each key.
   std::vector<Key> keys_read_;  // The distinct keys that the current transaction read.
@@ -147,7 +161,8 @@ class VisibilityReads {
 // Calls visit(key) for each of `keys` that `writer` wrote. `keys` are the keys marked with the
 // current transaction.
 template <class Visit>
-void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const {
+void VisibilityReads::visit_shared_keys(std::uint32_t writer, std::span<const Key> keys,
+                                        Visit visit) const {
   const auto written = written_by(writer);
   if (written.size() <= keys.size()) {
     for (const Key key : written) visit(key);
@@ -182,7 +197,9 @@ void VisibilityReads::infer_committed(Visit visit) {
       const OutsideRead& read = reads[i];
       const auto force = [&](Key key) {
         const KeyMark& mark = marks_[key.value()];
-        if (mark.transaction != t || reads[mark.read].writer == read.writer || read.writer == initial()) return;
+        if (mark.transaction != t || reads[mark.read].writer == read.writer ||
+            read.writer == initial())
+          return;
         visit(ForcedOrder{read.writer, reads[mark.read].writer, t, key});
       };
       force(read.key);
@@ -207,7 +224,8 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
       if (mark.transaction != t) {
         mark = {t, i};
         keys_read_.push_back(reads[i].key);
-      } else if (reads[mark.read].writer != reads[i].writer && reads[mark.read].writer != initial()) {
+      } else if (reads[mark.read].writer != reads[i].writer &&
+                 reads[mark.read].writer != initial()) {
         // Two versions of one key were read, so each writer is visible and must precede the other.
         // The loop below adds the opposite direction.
         visit(ForcedOrder{reads[mark.read].writer, reads[i].writer, t, reads[i].key});
@@ -229,20 +247,24 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
 }
 
 template <class Visit>
-void VisibilityReads::infer_from_clocks(std::uint32_t first_session, std::uint32_t width, Visit visit) {
+void VisibilityReads::infer_from_clocks(std::uint32_t first_session, std::uint32_t width,
+                                        Visit visit) {
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
     for (const OutsideRead& read : reads_of(t)) {
       // Visit the writes to the key from this block's sessions, one session at a time.
-      auto it = std::lower_bound(session_writes_.begin(), session_writes_.end(), SessionWrite{read.key, first_session, 0, 0});
-      while (it != session_writes_.end() && it->key == read.key && it->session < first_session + width) {
+      auto it = std::lower_bound(session_writes_.begin(), session_writes_.end(),
+                                 SessionWrite{read.key, first_session, 0, 0});
+      while (it != session_writes_.end() && it->key == read.key &&
+             it->session < first_session + width) {
         const std::uint32_t session = it->session;
         const SessionWrite bound{read.key, session, clock[session - first_session], no_transaction};
         const auto end = std::upper_bound(it, session_writes_.end(), bound);
         if (end != it && std::prev(end)->transaction != read.writer) {
           visit(ForcedOrder{std::prev(end)->transaction, read.writer, t, read.key});
         }
-        it = std::lower_bound(end, session_writes_.end(), SessionWrite{read.key, session + 1, 0, 0});
+        it =
+            std::lower_bound(end, session_writes_.end(), SessionWrite{read.key, session + 1, 0, 0});
       }
     }
   }
@@ -257,7 +279,8 @@ void VisibilityReads::infer_causal(Visit visit) {
   // memory.
   constexpr std::size_t clock_entries_max = std::size_t{1} << 26;
   const std::size_t fit = clock_entries_max / std::max<std::size_t>(order.size(), 1);
-  const auto width = static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(sessions_, 1u)));
+  const auto width =
+      static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(sessions_, 1u)));
   for (std::uint32_t first = 0; first < sessions_ && !stopped_; first += width) {
     advance_clocks(order, first, width);
     infer_from_clocks(first, width, visit);
@@ -274,7 +297,9 @@ void VisibilityReads::infer_from_sessions(Visit visit) {
       const auto end = std::upper_bound(session_writes_.begin(), session_writes_.end(), bound);
       if (end == session_writes_.begin()) continue;
       const SessionWrite& last = *std::prev(end);
-      if (last.key != read.key || last.session != session_[before] || last.transaction == read.writer) continue;
+      if (last.key != read.key || last.session != session_[before] ||
+          last.transaction == read.writer)
+        continue;
       visit(ForcedOrder{last.transaction, read.writer, t, read.key});
     }
   }

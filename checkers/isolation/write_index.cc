@@ -32,7 +32,8 @@ bool belongs(Function function, Workload workload) {
 
 }  // namespace
 
-WriteIndex::WriteIndex(const TransactionHistory& history, Workload workload) : rows_(history.keys.size()) {
+WriteIndex::WriteIndex(const TransactionHistory& history, Workload workload)
+    : rows_(history.keys.size()) {
   std::vector<Range> ranges(history.keys.size());
   measure(history, workload, ranges);
   lay_out(ranges);
@@ -47,16 +48,18 @@ void WriteIndex::reject(Key key, const std::string& flaw) {
   if (flaw_.empty()) flaw_ = flaw;
 }
 
-void WriteIndex::measure(const TransactionHistory& history, Workload workload, std::vector<Range>& ranges) {
+void WriteIndex::measure(const TransactionHistory& history, Workload workload,
+                         std::vector<Range>& ranges) {
   for (const MicroOperation& operation : history.operations) {
     const Key key = operation.key();
     if (!belongs(operation.function(), workload)) {
-      reject(key, "key " + std::string(history.key_name(key)) + " has operations that are not of this workload");
+      reject(key, "key " + std::string(history.key_name(key)) +
+                      " has operations that are not of this workload");
     }
     if (!operation.is_write()) continue;
     if (operation.value() == nil) {
-      reject(key, "key " + std::string(history.key_name(key)) + ": its initial value " + history.version_text(key, nil) +
-                      " is written");
+      reject(key, "key " + std::string(history.key_name(key)) + ": its initial value " +
+                      history.version_text(key, nil) + " is written");
     }
     Range& range = ranges[key.value()];
     ++range.count;
@@ -101,8 +104,8 @@ void WriteIndex::fill(const TransactionHistory& history) {
       const Row& row = rows_[key.value()];
       Write& slot = slots_[row.base + probe(row, operation.argument)];
       if (slot.operation != no_operation) {
-        reject(key, "key " + std::string(history.key_name(key)) + ": the value " + history.value_text(operation.value()) +
-                        " is written more than once");
+        reject(key, "key " + std::string(history.key_name(key)) + ": the value " +
+                        history.value_text(operation.value()) + " is written more than once");
         continue;
       }
       slot = {operation.argument, i, t << 1 | (final ? 1u : 0u), 0};
@@ -115,15 +118,20 @@ void WriteIndex::fill(const TransactionHistory& history) {
 std::uint32_t WriteIndex::probe(const Row& row, std::uint32_t value) const {
   if (row.layout == Layout::direct) return value - row.least;
   const std::uint32_t mask = row.slots - 1;
-  auto slot = static_cast<std::uint32_t>(mix64(value ^ 0x9e3779b97f4a7c15u, 0xd6e8feb86659fd93u)) & mask;
-  while (slots_[row.base + slot].operation != no_operation && slots_[row.base + slot].value != value) slot = (slot + 1) & mask;
+  auto slot =
+      static_cast<std::uint32_t>(mix64(value ^ 0x9e3779b97f4a7c15u, 0xd6e8feb86659fd93u)) & mask;
+  while (slots_[row.base + slot].operation != no_operation &&
+         slots_[row.base + slot].value != value)
+    slot = (slot + 1) & mask;
   return slot;
 }
 
 Write* WriteIndex::find(Key key, Value value) {
   const Row& row = rows_[key.value()];
   if (row.slots == 0) return nullptr;
-  if (row.layout == Layout::direct && (value.value() < row.least || value.value() - row.least >= row.slots)) return nullptr;
+  if (row.layout == Layout::direct &&
+      (value.value() < row.least || value.value() - row.least >= row.slots))
+    return nullptr;
   Write& slot = slots_[row.base + probe(row, value.value())];
   return slot.operation == no_operation ? nullptr : &slot;
 }

@@ -20,14 +20,16 @@ inline constexpr std::uint32_t no_transaction = 0xffff'ffffu;
 /// A value's only write.
 struct Write {
   std::uint32_t value = 0;
-  std::uint32_t operation = no_operation;  // An index into TransactionHistory::operations, or no_operation for a free slot.
+  /// An index into TransactionHistory::operations, or no_operation for a free slot.
+  std::uint32_t operation = no_operation;
   std::uint32_t transaction_and_final = 0;
   /// For an append, its position in the longest list read, plus one, or 0 if that list does not
   /// contain it. The field is otherwise free for other uses.
   std::uint32_t position = 0;
 
   std::uint32_t transaction() const { return transaction_and_final >> 1; }
-  /// Whether it is its transaction's last write of the key: the version that the transaction installs.
+  /// Whether it is its transaction's last write of the key: the version that the transaction
+  /// installs.
   bool is_final() const { return (transaction_and_final & 1u) != 0; }
 };
 
@@ -37,16 +39,22 @@ class WriteIndex {
 
   /// Returns the write of `value` to `key`, or nullptr. Requires: the key is usable.
   Write* find(Key key, Value value);
-  const Write* find(Key key, Value value) const { return const_cast<WriteIndex*>(this)->find(key, value); }
+  const Write* find(Key key, Value value) const {
+    return const_cast<WriteIndex*>(this)->find(key, value);
+  }
 
   /// Returns the slots of `key`: all its writes, mixed with free slots. Their order depends only on
   /// the values.
   std::span<Write> slots_of(Key key);
-  std::span<const Write> slots_of(Key key) const { return const_cast<WriteIndex*>(this)->slots_of(key); }
+  std::span<const Write> slots_of(Key key) const {
+    return const_cast<WriteIndex*>(this)->slots_of(key);
+  }
 
   /// Slots can be accessed by number. The numbers are below slot_count() and include free slots.
   std::uint32_t slot_count() const { return static_cast<std::uint32_t>(slots_.size()); }
-  std::uint32_t slot_of(const Write& write) const { return static_cast<std::uint32_t>(&write - slots_.data()); }
+  std::uint32_t slot_of(const Write& write) const {
+    return static_cast<std::uint32_t>(&write - slots_.data());
+  }
   const Write& slot(std::uint32_t number) const { return slots_[number]; }
 
   /// Returns false for a key that breaks the workload's rules, because a value was written twice or

@@ -5,11 +5,13 @@
 
 namespace faultline::linearizability {
 
-Result check(const Register& model, std::span<const RegisterOperation> operations, const Options& options) {
+Result check(const Register& model, std::span<const RegisterOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 
-Result check(const MultiRegister& model, std::span<const MultiRegisterOperation> operations, const Options& options) {
+Result check(const MultiRegister& model, std::span<const MultiRegisterOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 
@@ -17,7 +19,8 @@ Result check(const Kv& model, std::span<const KvOperation> operations, const Opt
   return check_model(model, operations, options);
 }
 
-Result check(const Mutex& model, std::span<const MutexOperation> operations, const Options& options) {
+Result check(const Mutex& model, std::span<const MutexOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 
@@ -25,11 +28,13 @@ Result check(const Set& model, std::span<const SetOperation> operations, const O
   return check_model(model, operations, options);
 }
 
-Result check(const Queue& model, std::span<const QueueOperation> operations, const Options& options) {
+Result check(const Queue& model, std::span<const QueueOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 
-Result check(const Stack& model, std::span<const QueueOperation> operations, const Options& options) {
+Result check(const Stack& model, std::span<const QueueOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 
@@ -37,7 +42,8 @@ Result check(const Log& model, std::span<const LogOperation> operations, const O
   return check_model(model, operations, options);
 }
 
-Result check(const Znodes& model, std::span<const ZnodeOperation> operations, const Options& options) {
+Result check(const Znodes& model, std::span<const ZnodeOperation> operations,
+             const Options& options) {
   return check_model(model, operations, options);
 }
 

@@ -29,7 +29,8 @@ struct OperationText {
 
   template <Model M>
   std::string of(const M& model, const OperationOf<M>& operation) const {
-    return to_text(checkers::Sentence(model.describe(operation.input, operation.ok() ? &operation.output : nullptr)),
+    return to_text(checkers::Sentence(model.describe(operation.input,
+                                                     operation.ok() ? &operation.output : nullptr)),
                    options.names);
   }
 };
@@ -109,10 +110,12 @@ class Checker {
 
     // Converts the indices in `result` from `items` to `all`. `items` is a subset of `all`, in the
     // same order.
-    static void number_as(std::span<const Item> all, std::span<const Item> items, SearchOutcome& result) {
+    static void number_as(std::span<const Item> all, std::span<const Item> items,
+                          SearchOutcome& result) {
       std::vector<std::uint32_t> index;
       for (std::uint32_t i = 0; i < all.size(); ++i) {
-        if (index.size() < items.size() && all[i].index == items[index.size()].index) index.push_back(i);
+        if (index.size() < items.size() && all[i].index == items[index.size()].index)
+          index.push_back(i);
       }
       for (std::uint32_t& i : result.order) i = index[i];
       if (result.stuck != no_event) result.stuck = index[result.stuck];
@@ -135,7 +138,8 @@ class Checker {
       std::size_t end = begin;
       while (end < members_.size() && members_[end].group == members_[begin].group) ++end;
       const auto members = std::span(members_).subspan(begin, end - begin);
-      budget_.begin(members.size() == members_.size() ? Budget::no_share : members.size() * share_per_operation);
+      budget_.begin(members.size() == members_.size() ? Budget::no_share
+                                                      : members.size() * share_per_operation);
       ++result_.objects;
       if (!check_object(members)) hard.push_back(members);
       begin = end;
@@ -170,7 +174,8 @@ class Checker {
     const auto in_order = [](const Member& a, const Member& b) {
       return std::tie(a.group, a.invoke, a.index) < std::tie(b.group, b.invoke, b.index);
     };
-    if (!std::is_sorted(members_.begin(), members_.end(), in_order)) std::sort(members_.begin(), members_.end(), in_order);
+    if (!std::is_sorted(members_.begin(), members_.end(), in_order))
+      std::sort(members_.begin(), members_.end(), in_order);
   }
 
   std::vector<Item> items_of(std::span<const Member> members) const {
@@ -181,7 +186,8 @@ class Checker {
       if constexpr (KnowsObservers<M>) {
         if (!operation.ok() && model_.observes(operation.input, nullptr)) continue;
       }
-      items.push_back({member.index, member.invoke, operation.ok() ? operation.completion_index : no_event});
+      items.push_back(
+          {member.index, member.invoke, operation.ok() ? operation.completion_index : no_event});
     }
     return items;
   }
@@ -245,11 +251,13 @@ class Checker {
 
   // A fast path finds the operations that contradict each other, and the search then explains the
   // contradiction.
-  void fail_fast(std::span<const Item> items, std::span<const Item> refined_items, std::span<const std::uint32_t> suspects) {
+  void fail_fast(std::span<const Item> items, std::span<const Item> refined_items,
+                 std::span<const std::uint32_t> suspects) {
     std::vector<bool> suspected(operations_.size(), false);
     for (const std::uint32_t i : suspects) suspected[refined_items[i].index] = true;
     std::vector<Item> few;
-    std::copy_if(items.begin(), items.end(), std::back_inserter(few), [&](const Item& item) { return suspected[item.index]; });
+    std::copy_if(items.begin(), items.end(), std::back_inserter(few),
+                 [&](const Item& item) { return suspected[item.index]; });
 
     SearchChecker checker(*this, items);
     Budget budget(options_, options_.witness_steps);
@@ -268,7 +276,8 @@ class Checker {
       ShrinkItem entry{.item = item};
       const Op& operation = operations_[item.index];
       if constexpr (KnowsObservers<M>)
-        entry.observes = model_.observes(operation.input, operation.ok() ? &operation.output : nullptr);
+        entry.observes =
+            model_.observes(operation.input, operation.ok() ? &operation.output : nullptr);
       result.push_back(entry);
     }
 
@@ -321,13 +330,14 @@ class Checker {
 
   void add_to_witness(const Item& item) {
     const Op& operation = operations_[item.index];
-    result_.witness.push_back({.index = item.index,
-                               .source = operation.source,
-                               .process = operation.process,
-                               .invoke_index = operation.invoke_index,
-                               .completion_index = operation.ok() ? operation.completion_index : no_event,
-                               .indefinite = !operation.ok(),
-                               .text = OperationText{options_}.of(model_, operation)});
+    result_.witness.push_back(
+        {.index = item.index,
+         .source = operation.source,
+         .process = operation.process,
+         .invoke_index = operation.invoke_index,
+         .completion_index = operation.ok() ? operation.completion_index : no_event,
+         .indefinite = !operation.ok(),
+         .text = OperationText{options_}.of(model_, operation)});
   }
 
   std::string object_of(std::span<const Item> items) const {
@@ -351,7 +361,8 @@ class Checker {
 
 /// Whether `operations`, in any order, are linearizable under `model`.
 template <Model M>
-Result check_model(const M& model, std::span<const OperationOf<M>> operations, const Options& options = {}) {
+Result check_model(const M& model, std::span<const OperationOf<M>> operations,
+                   const Options& options = {}) {
   return Checker<M>(model, operations, options).run();
 }
 

@@ -61,8 +61,8 @@
 
 namespace faultline::linearizability {
 
-/// An operation as the search sees it: it must take effect after `invoke`, and before `completion`, or at any time or never if
-/// that is no_event.
+/// An operation as the search sees it: it must take effect after `invoke`, and before `completion`,
+/// or at any time or never if that is no_event.
 struct Item {
   std::uint32_t index = 0;  // An index into the operations.
   std::uint32_t invoke = 0;
@@ -78,18 +78,21 @@ template <class M>
 using OperationOf = Operation<typename M::Input, typename M::Output>;
 
 template <class M>
-concept Model =
-    std::equality_comparable<typename M::State> &&
-    requires(const M& model, const typename M::State& state, const typename M::Input& input, const typename M::Output* output) {
-      { model.initial() } -> std::convertible_to<typename M::State>;
-      { model.apply(state, input, output) } -> std::same_as<std::optional<typename M::State>>;
-      { model.hash(state) } -> std::convertible_to<std::uint64_t>;
-      { model.describe(input, output) } -> std::convertible_to<checkers::Sentence>;
-    };
+concept Model = std::equality_comparable<typename M::State> &&
+                requires(const M& model, const typename M::State& state,
+                         const typename M::Input& input, const typename M::Output* output) {
+                  { model.initial() } -> std::convertible_to<typename M::State>;
+                  {
+                    model.apply(state, input, output)
+                  } -> std::same_as<std::optional<typename M::State>>;
+                  { model.hash(state) } -> std::convertible_to<std::uint64_t>;
+                  { model.describe(input, output) } -> std::convertible_to<checkers::Sentence>;
+                };
 
 /// Returns the initial state of the object that `items` operate on.
 template <Model M>
-typename M::State initial_state(const M& model, std::span<const OperationOf<M>> operations, std::span<const Item> items) {
+typename M::State initial_state(const M& model, std::span<const OperationOf<M>> operations,
+                                std::span<const Item> items) {
   if constexpr (requires { model.initial_of(operations.front().input); }) {
     if (!items.empty()) return model.initial_of(operations[items.front().index].input);
   }
@@ -107,9 +110,10 @@ concept Grouped = requires(const M& model, std::span<const OperationOf<M>> opera
 };
 
 template <class M>
-concept KnowsObservers = requires(const M& model, const typename M::Input& input, const typename M::Output* output) {
-  { model.observes(input, output) } -> std::same_as<bool>;
-};
+concept KnowsObservers =
+    requires(const M& model, const typename M::Input& input, const typename M::Output* output) {
+      { model.observes(input, output) } -> std::same_as<bool>;
+    };
 
 template <class M>
 concept KnowsBlind = requires(const M& model, const typename M::Input& input) {
@@ -117,18 +121,19 @@ concept KnowsBlind = requires(const M& model, const typename M::Input& input) {
 };
 
 template <class M>
-concept Hashable = std::equality_comparable<typename M::Input> && std::equality_comparable<typename M::Output> &&
-                   requires(const M& model, const typename M::Input& input, const typename M::Output& output) {
-                     { model.hash_input(input) } -> std::convertible_to<std::uint64_t>;
-                     { model.hash_output(output) } -> std::convertible_to<std::uint64_t>;
-                   };
+concept Hashable =
+    std::equality_comparable<typename M::Input> && std::equality_comparable<typename M::Output> &&
+    requires(const M& model, const typename M::Input& input, const typename M::Output& output) {
+      { model.hash_input(input) } -> std::convertible_to<std::uint64_t>;
+      { model.hash_output(output) } -> std::convertible_to<std::uint64_t>;
+    };
 
 template <class M>
-concept Foreseeing =
-    requires(const M& model, const typename M::State& state, const typename M::Input& input, const typename M::Output& output) {
-      { model.resets(input) } -> std::same_as<bool>;
-      { model.out_of_reach(state, input, output) } -> std::same_as<bool>;
-    };
+concept Foreseeing = requires(const M& model, const typename M::State& state,
+                              const typename M::Input& input, const typename M::Output& output) {
+  { model.resets(input) } -> std::same_as<bool>;
+  { model.out_of_reach(state, input, output) } -> std::same_as<bool>;
+};
 
 /// The result of an algorithm that needs no search.
 struct Decision {
@@ -139,7 +144,8 @@ struct Decision {
 };
 
 template <class M>
-concept Decidable = requires(const M& model, std::span<const OperationOf<M>> operations, std::span<const Item> items) {
+concept Decidable = requires(const M& model, std::span<const OperationOf<M>> operations,
+                             std::span<const Item> items) {
   { model.decide(operations, items) } -> std::same_as<std::optional<Decision>>;
 };
 
@@ -149,9 +155,10 @@ concept Decidable = requires(const M& model, std::span<const OperationOf<M>> ope
 /// operation involves every value. If such an operation only observes, it is linked to all values.
 /// If it changes something, the promise no longer holds.
 template <class M>
-concept Separable = requires(const M& model, const OperationOf<M>& operation, std::vector<std::int64_t>& values) {
-  { model.touched(operation, values) } -> std::same_as<bool>;
-};
+concept Separable =
+    requires(const M& model, const OperationOf<M>& operation, std::vector<std::int64_t>& values) {
+      { model.touched(operation, values) } -> std::same_as<bool>;
+    };
 
 /// A model that knows after which operations the past does not matter.
 /// `settles` is true for a completed operation if two conditions hold. First, the part of the state
@@ -172,8 +179,7 @@ concept Weighed = requires(const M& model, const typename M::State& state) {
 };
 
 template <class M>
-concept Refinable = requires(const M& model, std::span<const OperationOf<M>> operations, std::vector<Item>& items) {
-  model.refine(operations, items);
-};
+concept Refinable = requires(const M& model, std::span<const OperationOf<M>> operations,
+                             std::vector<Item>& items) { model.refine(operations, items); };
 
 }  // namespace faultline::linearizability

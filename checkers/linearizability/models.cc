@@ -12,13 +12,15 @@
 
 namespace faultline::linearizability {
 
-// --- register ---------------------------------------------------------------------------------------------------------------
+// --- register ------------------------------------------------------------------------------------
 
 Value Register::initial() const { return start.of_all; }
 
-std::optional<Value> Register::apply(const Value& state, const RegisterInput& input, const RegisterOutput* output) const {
+std::optional<Value> Register::apply(const Value& state, const RegisterInput& input,
+                                     const RegisterOutput* output) const {
   switch (input.kind) {
-    case RegisterInput::Kind::read: return output == nullptr || output->value == state ? std::optional(state) : std::nullopt;
+    case RegisterInput::Kind::read:
+      return output == nullptr || output->value == state ? std::optional(state) : std::nullopt;
     case RegisterInput::Kind::write: return input.value;
     case RegisterInput::Kind::cas: break;
   }
@@ -34,17 +36,22 @@ bool Register::observes(const RegisterInput& input, const RegisterOutput* output
   return input.kind == RegisterInput::Kind::read;
 }
 
-bool Register::blind(const RegisterInput& input) const { return input.kind == RegisterInput::Kind::write; }
+bool Register::blind(const RegisterInput& input) const {
+  return input.kind == RegisterInput::Kind::write;
+}
 
 std::uint64_t Register::hash_input(const RegisterInput& input) const {
   return mixed(static_cast<int>(input.kind), input.key, input.value, input.expected);
 }
 
-std::uint64_t Register::hash_output(const RegisterOutput& output) const { return mixed(output.value, output.succeeded); }
+std::uint64_t Register::hash_output(const RegisterOutput& output) const {
+  return mixed(output.value, output.succeeded);
+}
 
 Sentence Register::describe(const RegisterInput& input, const RegisterOutput* output) const {
   switch (input.kind) {
-    case RegisterInput::Kind::read: return say("read -> {}", output == nullptr ? "?" : value_text(output->value));
+    case RegisterInput::Kind::read:
+      return say("read -> {}", output == nullptr ? "?" : value_text(output->value));
     case RegisterInput::Kind::write: return say("write {}", value_text(input.value));
     case RegisterInput::Kind::cas: break;
   }
@@ -53,7 +60,7 @@ Sentence Register::describe(const RegisterInput& input, const RegisterOutput* ou
   return say("cas {} to {} -> {}", value_text(input.expected), value_text(input.value), result);
 }
 
-// --- several registers ------------------------------------------------------------------------------------------------------
+// --- several registers ---------------------------------------------------------------------------
 
 namespace {
 
@@ -68,7 +75,8 @@ auto position_of(Registers& registers, Key key) {
 
 Registers MultiRegister::initial() const { return {}; }
 
-std::optional<Registers> MultiRegister::apply(const Registers& state, const MultiRegisterInput& input,
+std::optional<Registers> MultiRegister::apply(const Registers& state,
+                                              const MultiRegisterInput& input,
                                               const MultiRegisterOutput* output) const {
   if (output != nullptr && output->values.size() != input.accesses.size()) return std::nullopt;
 
@@ -78,7 +86,9 @@ std::optional<Registers> MultiRegister::apply(const Registers& state, const Mult
     const auto position = position_of(registers, access.key);
     const bool present = position != registers.end() && position->first == access.key;
     if (!access.write) {
-      if (output != nullptr && output->values[i] != (present ? position->second : start.of(access.key))) return std::nullopt;
+      if (output != nullptr &&
+          output->values[i] != (present ? position->second : start.of(access.key)))
+        return std::nullopt;
     } else if (access.value == start.of(access.key)) {
       if (present) registers.erase(position);
     } else if (present) {
@@ -97,10 +107,12 @@ std::uint64_t MultiRegister::hash(const Registers& state) const {
 }
 
 bool MultiRegister::observes(const MultiRegisterInput& input, const MultiRegisterOutput*) const {
-  return std::none_of(input.accesses.begin(), input.accesses.end(), [](const auto& access) { return access.write; });
+  return std::none_of(input.accesses.begin(), input.accesses.end(),
+                      [](const auto& access) { return access.write; });
 }
 
-std::vector<std::uint64_t> MultiRegister::groups(std::span<const MultiRegisterOperation> operations) const {
+std::vector<std::uint64_t> MultiRegister::groups(
+    std::span<const MultiRegisterOperation> operations) const {
   std::unordered_map<Key, std::uint32_t> ids;
   std::vector<std::uint32_t> parent;
   const auto id_of = [&](Key key) {
@@ -122,22 +134,29 @@ std::vector<std::uint64_t> MultiRegister::groups(std::span<const MultiRegisterOp
 
   std::vector<std::uint64_t> groups;
   for (const MultiRegisterOperation& operation : operations) {
-    groups.push_back(operation.input.accesses.empty() ? 0 : root(id_of(operation.input.accesses.front().key)));
+    groups.push_back(
+        operation.input.accesses.empty() ? 0 : root(id_of(operation.input.accesses.front().key)));
   }
   return groups;
 }
 
-std::size_t MultiRegister::bytes(const Registers& state) const { return state.capacity() * sizeof(state[0]); }
+std::size_t MultiRegister::bytes(const Registers& state) const {
+  return state.capacity() * sizeof(state[0]);
+}
 
 std::uint64_t MultiRegister::hash_input(const MultiRegisterInput& input) const {
   std::uint64_t hash = 0;
-  for (const auto& access : input.accesses) hash = mixed(static_cast<std::int64_t>(hash), access.write, access.key, access.value);
+  for (const auto& access : input.accesses)
+    hash = mixed(static_cast<std::int64_t>(hash), access.write, access.key, access.value);
   return hash;
 }
 
-std::uint64_t MultiRegister::hash_output(const MultiRegisterOutput& output) const { return mixed_all(output.values); }
+std::uint64_t MultiRegister::hash_output(const MultiRegisterOutput& output) const {
+  return mixed_all(output.values);
+}
 
-Sentence MultiRegister::describe(const MultiRegisterInput& input, const MultiRegisterOutput* output) const {
+Sentence MultiRegister::describe(const MultiRegisterInput& input,
+                                 const MultiRegisterOutput* output) const {
   Sentence text;
   for (std::size_t i = 0; i < input.accesses.size(); ++i) {
     const auto& access = input.accesses[i];
@@ -153,13 +172,15 @@ Sentence MultiRegister::describe(const MultiRegisterInput& input, const MultiReg
   return text;
 }
 
-// --- key-value store --------------------------------------------------------------------------------------------------------
+// --- key-value store -----------------------------------------------------------------------------
 
 std::string Kv::initial() const { return start.of_all; }
 
-std::optional<std::string> Kv::apply(const std::string& state, const KvInput& input, const KvOutput* output) const {
+std::optional<std::string> Kv::apply(const std::string& state, const KvInput& input,
+                                     const KvOutput* output) const {
   switch (input.kind) {
-    case KvInput::Kind::get: return output == nullptr || output->value == state ? std::optional(state) : std::nullopt;
+    case KvInput::Kind::get:
+      return output == nullptr || output->value == state ? std::optional(state) : std::nullopt;
     case KvInput::Kind::put: return input.value;
     case KvInput::Kind::append: break;
   }
@@ -168,13 +189,17 @@ std::optional<std::string> Kv::apply(const std::string& state, const KvInput& in
 
 std::uint64_t Kv::hash(const std::string& state) const { return hash_text(state); }
 
-bool Kv::observes(const KvInput& input, const KvOutput*) const { return input.kind == KvInput::Kind::get; }
+bool Kv::observes(const KvInput& input, const KvOutput*) const {
+  return input.kind == KvInput::Kind::get;
+}
 
 bool Kv::blind(const KvInput& input) const { return input.kind != KvInput::Kind::get; }
 
 bool Kv::resets(const KvInput& input) const { return input.kind == KvInput::Kind::put; }
 bool Kv::settles(const KvOperation& operation) const { return resets(operation.input); }
-bool Kv::always_possible(const KvOperation& operation) const { return operation.input.kind != KvInput::Kind::get; }
+bool Kv::always_possible(const KvOperation& operation) const {
+  return operation.input.kind != KvInput::Kind::get;
+}
 
 bool Kv::out_of_reach(const std::string& state, const KvInput&, const KvOutput& output) const {
   return !output.value.starts_with(state);
@@ -190,18 +215,20 @@ std::uint64_t Kv::hash_output(const KvOutput& output) const { return hash_text(o
 
 Sentence Kv::describe(const KvInput& input, const KvOutput* output) const {
   switch (input.kind) {
-    case KvInput::Kind::get: return say("get -> {}", output == nullptr ? "?" : shortened(output->value));
+    case KvInput::Kind::get:
+      return say("get -> {}", output == nullptr ? "?" : shortened(output->value));
     case KvInput::Kind::put: return say("put {}", shortened(input.value));
     case KvInput::Kind::append: break;
   }
   return say("append {}", shortened(input.value));
 }
 
-// --- mutex ------------------------------------------------------------------------------------------------------------------
+// --- mutex ---------------------------------------------------------------------------------------
 
 Mutex::State Mutex::initial() const { return std::nullopt; }
 
-std::optional<Mutex::State> Mutex::apply(const State& state, const MutexInput& input, const MutexOutput* output) const {
+std::optional<Mutex::State> Mutex::apply(const State& state, const MutexInput& input,
+                                         const MutexOutput* output) const {
   const std::int32_t owner = check_owner ? input.owner : 0;
   const bool acquires = input.kind == MutexInput::Kind::acquire;
   const bool granted = acquires ? !state : state == owner;
@@ -210,9 +237,13 @@ std::optional<Mutex::State> Mutex::apply(const State& state, const MutexInput& i
   return std::optional<State>(std::in_place, acquires ? State(owner) : State());
 }
 
-std::uint64_t Mutex::hash(const State& state) const { return mixed(state.has_value(), state.value_or(0)); }
+std::uint64_t Mutex::hash(const State& state) const {
+  return mixed(state.has_value(), state.value_or(0));
+}
 
-bool Mutex::observes(const MutexInput&, const MutexOutput* output) const { return output != nullptr && !output->granted; }
+bool Mutex::observes(const MutexInput&, const MutexOutput* output) const {
+  return output != nullptr && !output->granted;
+}
 
 std::uint64_t Mutex::hash_input(const MutexInput& input) const {
   return mixed(static_cast<int>(input.kind), input.key, input.owner);
@@ -227,11 +258,12 @@ Sentence Mutex::describe(const MutexInput& input, const MutexOutput* output) con
   return say("{} -> {}", what, result);
 }
 
-// --- set --------------------------------------------------------------------------------------------------------------------
+// --- set -----------------------------------------------------------------------------------------
 
 Set::State Set::initial() const { return {}; }
 
-std::optional<Set::State> Set::apply(const State& state, const SetInput& input, const SetOutput* output) const {
+std::optional<Set::State> Set::apply(const State& state, const SetInput& input,
+                                     const SetOutput* output) const {
   if (input.kind == SetInput::Kind::read) {
     if (output == nullptr) return state;
     State elements = output->elements;
@@ -268,7 +300,8 @@ bool Set::observes(const SetInput& input, const SetOutput* output) const {
 std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations) const {
   std::unordered_map<Key, bool> read_whole;
   for (const SetOperation& operation : operations) {
-    if (operation.ok() && operation.input.kind == SetInput::Kind::read) read_whole[operation.input.key] = true;
+    if (operation.ok() && operation.input.kind == SetInput::Kind::read)
+      read_whole[operation.input.key] = true;
   }
 
   struct Object {
@@ -283,11 +316,14 @@ std::vector<std::uint64_t> Set::groups(std::span<const SetOperation> operations)
   for (const SetOperation& operation : operations) {
     const bool whole = !read_whole.empty() && read_whole.contains(operation.input.key);
     const Object object{operation.input.key, whole ? nil : operation.input.element};
-    const auto hash = [&](std::uint32_t row) { return mixed(objects[row].key, objects[row].element); };
+    const auto hash = [&](std::uint32_t row) {
+      return mixed(objects[row].key, objects[row].element);
+    };
 
     objects.push_back(object);
     const auto last = static_cast<std::uint32_t>(objects.size() - 1);
-    const std::uint32_t known = index.find(hash(last), [&](std::uint32_t row) { return objects[row] == object; });
+    const std::uint32_t known =
+        index.find(hash(last), [&](std::uint32_t row) { return objects[row] == object; });
     groups.push_back(known == checkers::no_row ? last : known);
     if (known == checkers::no_row) {
       index.insert(hash(last), last, hash);
@@ -307,7 +343,8 @@ bool Set::touched(const SetOperation& operation, std::vector<std::int64_t>& valu
 bool Set::settles(const SetOperation& operation) const { return always_possible(operation); }
 
 bool Set::always_possible(const SetOperation& operation) const {
-  const bool changes = operation.input.kind == SetInput::Kind::add || operation.input.kind == SetInput::Kind::remove;
+  const bool changes =
+      operation.input.kind == SetInput::Kind::add || operation.input.kind == SetInput::Kind::remove;
   return changes && (!operation.ok() || operation.output.result == SetOutput::Reply::not_told);
 }
 
@@ -318,13 +355,15 @@ std::uint64_t Set::hash_input(const SetInput& input) const {
 }
 
 std::uint64_t Set::hash_output(const SetOutput& output) const {
-  return mixed(static_cast<int>(output.result), static_cast<std::int64_t>(mixed_all(output.elements)));
+  return mixed(static_cast<int>(output.result),
+               static_cast<std::int64_t>(mixed_all(output.elements)));
 }
 
 Sentence Set::describe(const SetInput& input, const SetOutput* output) const {
   static constexpr std::string_view names[] = {"add", "remove", "contains", "read"};
   const std::string_view name = names[static_cast<std::size_t>(input.kind)];
-  if (input.kind == SetInput::Kind::read) return say("read -> {}", output == nullptr ? "?" : values_text(output->elements));
+  if (input.kind == SetInput::Kind::read)
+    return say("read -> {}", output == nullptr ? "?" : values_text(output->elements));
   Sentence text = say("{} {}", name, value_text(input.element));
   if (output != nullptr && output->result != SetOutput::Reply::not_told) {
     text += output->result == SetOutput::Reply::yes ? " -> yes" : " -> no";

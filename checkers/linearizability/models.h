@@ -1,4 +1,5 @@
-// The built-in models: sequential objects, as functions from a state and an operation to the next state.
+// The built-in models: sequential objects, as functions from a state and an operation to the next
+// state.
 //
 // checkers/linearizability/model.h defines what a model is, for programs that supply their own.
 // Every object has a `key`, which the history reader derives from the object's name in the history
@@ -44,18 +45,18 @@ struct Start {
   }
 };
 
-// --- register, with or without compare-and-set ------------------------------------------------------------------------------
+// --- register, with or without compare-and-set ---------------------------------------------------
 
 struct RegisterInput {
   enum class Kind : std::uint8_t { read, write, cas };
   Kind kind = Kind::read;
   Key key = 0;
-  Value value = nil;  // The value to write.
+  Value value = nil;     // The value to write.
   Value expected = nil;  // The value that a cas expects.
   bool operator==(const RegisterInput&) const = default;
 };
 struct RegisterOutput {
-  Value value = nil;  // The result of a read.
+  Value value = nil;      // The result of a read.
   bool succeeded = true;  // This is false if a cas did not find the expected value.
   bool operator==(const RegisterOutput&) const = default;
 };
@@ -76,11 +77,12 @@ struct Register {
   bool blind(const Input& input) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations, std::span<const Item> items) const;
+  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations,
+                                 std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
 };
 
-// --- several registers, read and written together ---------------------------------------------------------------------------
+// --- several registers, read and written together ------------------------------------------------
 
 struct MultiRegisterInput {
   struct Access {
@@ -99,7 +101,8 @@ struct MultiRegisterOutput {
 struct MultiRegister {
   using Input = MultiRegisterInput;
   using Output = MultiRegisterOutput;
-  using State = std::vector<std::pair<Key, Value>>;  // The registers, sorted by key. Registers that hold their initial value are omitted.
+  /// The registers, sorted by key. Registers that hold their initial value are omitted.
+  using State = std::vector<std::pair<Key, Value>>;
 
   Start<Value> start{nil};
 
@@ -116,7 +119,7 @@ struct MultiRegister {
   std::uint64_t hash_output(const Output& output) const;
 };
 
-// --- key-value store of texts -------------------------------------------------------------------------------------------------
+// --- key-value store of texts --------------------------------------------------------------------
 
 struct KvInput {
   enum class Kind : std::uint8_t { get, put, append };
@@ -153,7 +156,7 @@ struct Kv {
   bool always_possible(const Operation<Input, Output>& operation) const;
 };
 
-// --- mutex ------------------------------------------------------------------------------------------------------------------
+// --- mutex ---------------------------------------------------------------------------------------
 
 struct MutexInput {
   enum class Kind : std::uint8_t { acquire, release };
@@ -171,7 +174,8 @@ struct MutexOutput {
 struct Mutex {
   using Input = MutexInput;
   using Output = MutexOutput;
-  using State = std::optional<std::int32_t>;  // The owner, if the mutex is held. The owner is always 0 if owners are not checked.
+  /// The owner, if the mutex is held. The owner is always 0 if owners are not checked.
+  using State = std::optional<std::int32_t>;
 
   bool check_owner = false;  // Whether only the current owner may release the mutex.
 
@@ -185,7 +189,7 @@ struct Mutex {
   std::uint64_t hash_output(const Output& output) const;
 };
 
-// --- set --------------------------------------------------------------------------------------------------------------------
+// --- set -----------------------------------------------------------------------------------------
 
 struct SetInput {
   enum class Kind : std::uint8_t { add, remove, contains, read };
@@ -196,7 +200,8 @@ struct SetInput {
 };
 struct SetOutput {
   enum class Reply : std::uint8_t { not_told, no, yes };
-  Reply result = Reply::not_told;  // Whether an add or remove changed the set, or whether `contains` found the element.
+  /// Whether an add or remove changed the set, or whether `contains` found the element.
+  Reply result = Reply::not_told;
   std::vector<Value> elements{};  // The result of a read, in any order.
   bool operator==(const SetOutput&) const = default;
 };
@@ -216,16 +221,18 @@ struct Set {
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations, std::span<const Item> items) const;
+  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations,
+                                 std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;
 };
 
-// --- queue and stack --------------------------------------------------------------------------------------------------------
+// --- queue and stack -----------------------------------------------------------------------------
 
 struct QueueInput {
-  enum class Kind : std::uint8_t { put, take };  // `put` is an enqueue or a push, and `take` is a dequeue or a pop.
+  /// `put` is an enqueue or a push, and `take` is a dequeue or a pop.
+  enum class Kind : std::uint8_t { put, take };
   Kind kind = Kind::put;
   Key key = 0;
   Value value = nil;  // The value to put.
@@ -252,7 +259,8 @@ struct Queue {
   void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations, std::span<const Item> items) const;
+  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations,
+                                 std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
 };
 /// A last-in, first-out stack.
@@ -272,22 +280,24 @@ struct Stack {
   void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
-  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations, std::span<const Item> items) const;
+  std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations,
+                                 std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
 };
 
-// --- append-only log ----------------------------------------------------------------------------------------------------------
+// --- append-only log -----------------------------------------------------------------------------
 
 struct LogInput {
   enum class Kind : std::uint8_t { append, read };
   Kind kind = Kind::append;
   Key key = 0;
-  Value value = nil;  // The value to append.
+  Value value = nil;      // The value to append.
   std::int64_t from = 0;  // The first offset that a read asks for.
   bool operator==(const LogInput&) const = default;
 };
 struct LogOutput {
-  std::int64_t offset = checkers::no_offset;  // The result of an append, or no_offset if it was not reported.
+  /// The result of an append, or no_offset if it was not reported.
+  std::int64_t offset = checkers::no_offset;
   std::vector<Value> values{};  // The result of a read.
   /// True if a read's `values` reach the end of the log. If false, the log may be longer.
   bool to_end = true;
@@ -312,14 +322,14 @@ struct Log {
   bool out_of_reach(const State& state, const Input& input, const Output& output) const;
 };
 
-// --- tree of znodes (ZooKeeper) -----------------------------------------------------------------------------------------------
+// --- tree of znodes (ZooKeeper) ------------------------------------------------------------------
 
 struct ZnodeInput {
   enum class Kind : std::uint8_t { create, remove, set, get, exists, children };
   static constexpr std::int32_t any_version = -1;
   Kind kind = Kind::get;
-  std::string path{};  // A path such as "/a/b". The root "/" always exists.
-  Value data = nil;  // The data that a create or a set writes.
+  std::string path{};                  // A path such as "/a/b". The root "/" always exists.
+  Value data = nil;                    // The data that a create or a set writes.
   std::int32_t version = any_version;  // The version that a set or a remove expects.
   bool sequential = false;  // Whether a create appends the parent's ten-digit counter to the path.
   bool operator==(const ZnodeInput&) const = default;
@@ -328,15 +338,16 @@ struct ZnodeOutput {
   enum class Error : std::uint8_t { none, no_node, node_exists, not_empty, bad_version };
   Error error = Error::none;
   std::string path{};  // The name that a sequential create got, or "" if it was not reported.
-  Value data = nil;  // The result of a get.
-  std::int32_t version = -1;  // The version that set, get or exists returned, or -1 if it was not reported.
+  Value data = nil;    // The result of a get.
+  /// The version that set, get or exists returned, or -1 if it was not reported.
+  std::int32_t version = -1;
   std::vector<std::string> names{};  // The names of the children, in any order.
   bool operator==(const ZnodeOutput&) const = default;
 };
 struct Znode {
   std::string path{};
   Value data = nil;
-  std::int32_t version = 0;  // The number of times that the znode's data was set.
+  std::int32_t version = 0;        // The number of times that the znode's data was set.
   std::int32_t next_sequence = 0;  // The number of children ever created under the znode.
   bool operator==(const Znode&) const = default;
 };
@@ -370,14 +381,22 @@ using LogOperation = Operation<LogInput, LogOutput>;
 using ZnodeOperation = Operation<ZnodeInput, ZnodeOutput>;
 
 // Whether `operations` are linearizable. The fastest algorithm that is exact for them is chosen.
-Result check(const Register& model, std::span<const RegisterOperation> operations, const Options& options = {});
-Result check(const MultiRegister& model, std::span<const MultiRegisterOperation> operations, const Options& options = {});
+Result check(const Register& model, std::span<const RegisterOperation> operations,
+             const Options& options = {});
+Result check(const MultiRegister& model, std::span<const MultiRegisterOperation> operations,
+             const Options& options = {});
 Result check(const Kv& model, std::span<const KvOperation> operations, const Options& options = {});
-Result check(const Mutex& model, std::span<const MutexOperation> operations, const Options& options = {});
-Result check(const Set& model, std::span<const SetOperation> operations, const Options& options = {});
-Result check(const Queue& model, std::span<const QueueOperation> operations, const Options& options = {});
-Result check(const Stack& model, std::span<const QueueOperation> operations, const Options& options = {});
-Result check(const Log& model, std::span<const LogOperation> operations, const Options& options = {});
-Result check(const Znodes& model, std::span<const ZnodeOperation> operations, const Options& options = {});
+Result check(const Mutex& model, std::span<const MutexOperation> operations,
+             const Options& options = {});
+Result check(const Set& model, std::span<const SetOperation> operations,
+             const Options& options = {});
+Result check(const Queue& model, std::span<const QueueOperation> operations,
+             const Options& options = {});
+Result check(const Stack& model, std::span<const QueueOperation> operations,
+             const Options& options = {});
+Result check(const Log& model, std::span<const LogOperation> operations,
+             const Options& options = {});
+Result check(const Znodes& model, std::span<const ZnodeOperation> operations,
+             const Options& options = {});
 
 }  // namespace faultline::linearizability

@@ -1,4 +1,5 @@
-// The input of the linearizability checker: operations on an object, each with the two events between which it took effect.
+// The input of the linearizability checker: operations on an object, each with the two events
+// between which it took effect.
 //
 // Histories come in many notations. A history reader builds a vector of these operations (in any
 // order, since the checker sorts them) for the matching model in checkers/linearizability/models.h.
@@ -28,10 +29,12 @@ struct Operation {
 
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
-  std::uint32_t completion_index = no_event;  // This index is greater than invoke_index for an `ok` operation, and is ignored for an indefinite operation.
+  /// This index is greater than invoke_index for an `ok` operation, and is ignored for an
+  /// indefinite operation.
+  std::uint32_t completion_index = no_event;
   Outcome outcome = Outcome::indefinite;
   Input input{};
-  Output output{};  // The output of an indefinite operation is ignored.
+  Output output{};           // The output of an indefinite operation is ignored.
   std::uint32_t source = 0;  // The operation's number in the source file, which witnesses refer to.
 
   bool ok() const { return outcome == Outcome::ok; }

@@ -4,8 +4,8 @@
 // Both: a take returns a value that was put, no value is taken twice, and a take does not end
 // before the put began. During a take that found nothing, there was a moment at which no value was
 // certainly present.
-// Queue: if the put of a ended before that of b began, the take of b did not end before that of a began (Henzinger, Sezgin and
-// Vafeiadis, "Aspect-oriented linearizability proofs", 2013).
+// Queue: if the put of a ended before that of b began, the take of b did not end before that of a
+// began (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", 2013).
 // Stack: stack_order.cc, which needs more.
 #include "checkers/linearizability/queue_order.h"
 
@@ -16,12 +16,13 @@
 
 namespace faultline::linearizability {
 
-std::optional<QueueValues> collect_values(std::span<const QueueOperation> operations, std::span<const Item> items,
-                                          Decision& decision) {
+std::optional<QueueValues> collect_values(std::span<const QueueOperation> operations,
+                                          std::span<const Item> items, Decision& decision) {
   QueueValues found;
   checkers::FlatIndex index(items.size() / 2);
   const auto row_of = [&](Value value) {
-    return index.find(mixed(value), [&](std::uint32_t row) { return found.values[row].value == value; });
+    return index.find(mixed(value),
+                      [&](std::uint32_t row) { return found.values[row].value == value; });
   };
 
   for (std::uint32_t i = 0; i < items.size(); ++i) {
@@ -29,7 +30,10 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
     if (items[i].optional()) return std::nullopt;
     if (input.kind != QueueInput::Kind::put) continue;
     if (input.value == nil || row_of(input.value) != checkers::no_row) return std::nullopt;
-    found.values.push_back({.value = input.value, .put = i, .put_begin = items[i].invoke, .put_end = items[i].completion});
+    found.values.push_back({.value = input.value,
+                            .put = i,
+                            .put_begin = items[i].invoke,
+                            .put_end = items[i].completion});
     index.insert(mixed(input.value), static_cast<std::uint32_t>(found.values.size() - 1),
                  [&](std::uint32_t row) { return mixed(found.values[row].value); });
   }
@@ -67,8 +71,8 @@ namespace {
 
 // Reports a take that found nothing, and a chain of values that were certainly present and together
 // cover the take's whole duration.
-void suspect_cover(const QueueValues& found, std::span<const std::uint32_t> sure, std::uint32_t empty, const Item& item,
-                   Decision& decision) {
+void suspect_cover(const QueueValues& found, std::span<const std::uint32_t> sure,
+                   std::uint32_t empty, const Item& item, Decision& decision) {
   decision.valid = false;
   decision.suspects = {empty};
   std::uint32_t reached = item.invoke;
@@ -94,8 +98,9 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
   for (std::uint32_t row = 0; row < found.values.size(); ++row) {
     if (found.values[row].put_end < found.values[row].take_begin) sure.push_back(row);
   }
-  std::sort(sure.begin(), sure.end(),
-            [&](std::uint32_t a, std::uint32_t b) { return found.values[a].put_end < found.values[b].put_end; });
+  std::sort(sure.begin(), sure.end(), [&](std::uint32_t a, std::uint32_t b) {
+    return found.values[a].put_end < found.values[b].put_end;
+  });
 
   // intervals covered without a gap, ascending
   std::vector<std::pair<std::uint32_t, std::uint32_t>> covered;
@@ -110,8 +115,8 @@ void check_empties(const QueueValues& found, std::span<const Item> items, Decisi
 
   for (const std::uint32_t empty : found.empties) {
     const Item& item = items[empty];
-    const auto after =
-        std::partition_point(covered.begin(), covered.end(), [&](const auto& run) { return run.first < item.invoke; });
+    const auto after = std::partition_point(
+        covered.begin(), covered.end(), [&](const auto& run) { return run.first < item.invoke; });
     if (after != covered.begin() && (after - 1)->second > item.completion)
       return suspect_cover(found, sure, empty, item, decision);
   }
@@ -124,12 +129,15 @@ void check_order(const QueueValues& found, Decision& decision) {
   std::vector<std::uint32_t> by_end(values.size());
   for (std::uint32_t row = 0; row < values.size(); ++row) by_end[row] = row;
   std::vector<std::uint32_t> by_begin = by_end;
-  std::sort(by_end.begin(), by_end.end(),
-            [&](std::uint32_t a, std::uint32_t b) { return values[a].put_end < values[b].put_end; });
-  std::sort(by_begin.begin(), by_begin.end(),
-            [&](std::uint32_t a, std::uint32_t b) { return values[a].put_begin < values[b].put_begin; });
+  std::sort(by_end.begin(), by_end.end(), [&](std::uint32_t a, std::uint32_t b) {
+    return values[a].put_end < values[b].put_end;
+  });
+  std::sort(by_begin.begin(), by_begin.end(), [&](std::uint32_t a, std::uint32_t b) {
+    return values[a].put_begin < values[b].put_begin;
+  });
 
-  const QueueValue* latest = nullptr;  // Of the values that were put earlier, this value was taken last.
+  // Of the values that were put earlier, this value was taken last.
+  const QueueValue* latest = nullptr;
   std::size_t next = 0;
   for (const std::uint32_t row : by_begin) {
     const QueueValue& value = values[row];
@@ -148,7 +156,8 @@ void check_order(const QueueValues& found, Decision& decision) {
 
 }  // namespace
 
-std::optional<Decision> Queue::decide(std::span<const QueueOperation> operations, std::span<const Item> items) const {
+std::optional<Decision> Queue::decide(std::span<const QueueOperation> operations,
+                                      std::span<const Item> items) const {
   Decision decision{.algorithm = "queue order"};
   const std::optional<QueueValues> found = collect_values(operations, items, decision);
   if (!found) return std::nullopt;

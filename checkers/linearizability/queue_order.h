@@ -16,7 +16,8 @@ struct QueueValue {
   std::uint32_t take = no_event;
   std::uint32_t put_begin = 0;  // The begin and end fields are event indices.
   std::uint32_t put_end = 0;
-  std::uint32_t take_begin = no_event;  // A value that was never taken counts as taken after all events.
+  /// A value that was never taken counts as taken after all events.
+  std::uint32_t take_begin = no_event;
   std::uint32_t take_end = no_event;
 };
 
@@ -28,8 +29,8 @@ struct QueueValues {
 /// Returns the values of `items`, or nothing if the algorithms do not apply because a value is put
 /// twice or an operation is indefinite. Makes the decision invalid if a take returns a value that
 /// was never put, was already taken, or was put only later.
-std::optional<QueueValues> collect_values(std::span<const QueueOperation> operations, std::span<const Item> items,
-                                          Decision& decision);
+std::optional<QueueValues> collect_values(std::span<const QueueOperation> operations,
+                                          std::span<const Item> items, Decision& decision);
 
 /// Makes the decision invalid if a take found nothing although some value was present at every
 /// moment of the take.

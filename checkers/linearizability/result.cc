@@ -16,7 +16,8 @@ std::string name_of(const WitnessOperation& operation) {
 const WitnessOperation* last_placed(const Result& result) {
   const WitnessOperation* last = nullptr;
   for (const WitnessOperation& operation : result.witness) {
-    if (operation.placed && (last == nullptr || operation.position > last->position)) last = &operation;
+    if (operation.placed && (last == nullptr || operation.position > last->position))
+      last = &operation;
   }
   return last;
 }
@@ -30,31 +31,34 @@ void keep_latest(Result& result) {
   if (result.witness.size() <= witness_operations_max) return;
   result.minimal = false;
   result.witness_left_out = result.witness.size() - witness_operations_max;
-  result.witness.erase(result.witness.begin(), result.witness.begin() + static_cast<std::ptrdiff_t>(result.witness_left_out));
+  result.witness.erase(
+      result.witness.begin(),
+      result.witness.begin() + static_cast<std::ptrdiff_t>(result.witness_left_out));
 }
 
 void explain(Result& result) {
-  const auto stuck =
-      std::find_if(result.witness.begin(), result.witness.end(), [](const auto& operation) { return operation.stuck; });
+  const auto stuck = std::find_if(result.witness.begin(), result.witness.end(),
+                                  [](const auto& operation) { return operation.stuck; });
   const std::string where = result.object.empty() ? "" : fmt::format(" on {}", result.object);
   if (stuck == result.witness.end()) {
-    result.text = fmt::format("no order explains these {} operations{}", result.witness.size(), where);
+    result.text =
+        fmt::format("no order explains these {} operations{}", result.witness.size(), where);
     return;
   }
 
-  result.text =
-      fmt::format("{}{}, events {} to {}, fits nowhere", name_of(*stuck), where, stuck->invoke_index, stuck->completion_index);
+  result.text = fmt::format("{}{}, events {} to {}, fits nowhere", name_of(*stuck), where,
+                            stuck->invoke_index, stuck->completion_index);
   const WitnessOperation* last = last_placed(result);
   if (last == nullptr) {
     result.text += ": nothing that began before it ended makes this result possible";
     return;
   }
 
-  const auto placed =
-      std::count_if(result.witness.begin(), result.witness.end(), [](const auto& operation) { return operation.placed; });
+  const auto placed = std::count_if(result.witness.begin(), result.witness.end(),
+                                    [](const auto& operation) { return operation.placed; });
   result.text += fmt::format(
-      ": {} of the {} other operations that matter can be put in order, the last {}, and no order of them leaves a moment for it "
-      "before it ends",
+      ": {} of the {} other operations that matter can be put in order, the last {}, and no order "
+      "of them leaves a moment for it before it ends",
       placed, result.witness.size() - 1, name_of(*last));
 }
 
@@ -71,7 +75,8 @@ checkers::Verdict to_verdict(const Result& result, bool tolerated) {
                             .failure = !tolerated,
                             .subject = result.object,
                             .sentence = result.text};
-  for (const WitnessOperation& operation : result.witness) finding.witness.push_back(operation.source);
+  for (const WitnessOperation& operation : result.witness)
+    finding.witness.push_back(operation.source);
   verdict.findings.push_back(std::move(finding));
   verdict.counts.push_back({std::string(checkers::anomaly::not_linearizable), !tolerated, 1});
   return verdict;
@@ -84,9 +89,11 @@ std::string witness_text(const Result& result, std::size_t lines_max) {
   if (hidden > 0) text += fmt::format("  ({} earlier operations are not shown)\n", hidden);
   for (std::size_t i = left_out; i < result.witness.size(); ++i) {
     const WitnessOperation& operation = result.witness[i];
-    const std::string end = operation.indefinite ? "never ended" : fmt::format("event {}", operation.completion_index);
-    text += fmt::format("{} event {:>6} to {:<12} {}{}\n", operation.stuck ? '>' : ' ', operation.invoke_index, end,
-                        name_of(operation), operation.placed ? fmt::format("  [{}]", operation.position + 1) : "");
+    const std::string end =
+        operation.indefinite ? "never ended" : fmt::format("event {}", operation.completion_index);
+    text += fmt::format("{} event {:>6} to {:<12} {}{}\n", operation.stuck ? '>' : ' ',
+                        operation.invoke_index, end, name_of(operation),
+                        operation.placed ? fmt::format("  [{}]", operation.position + 1) : "");
   }
   return text;
 }

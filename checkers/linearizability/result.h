@@ -20,36 +20,43 @@
 namespace faultline::linearizability {
 
 struct Options {
-  std::size_t memory_bytes = std::size_t{1} << 30;  // The memory limit for the search's states and configurations.
-  std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();  // The work limit. Both model steps and configurations count towards it.
-  std::function<bool()> keep_going{};  // The search calls this function every few thousand steps, and stops if it returns false.
+  /// The memory limit for the search's states and configurations.
+  std::size_t memory_bytes = std::size_t{1} << 30;
+  /// The work limit. Both model steps and configurations count towards it.
+  std::uint64_t steps = std::numeric_limits<std::uint64_t>::max();
+  /// The search calls this function every few thousand steps, and stops if it returns false.
+  std::function<bool()> keep_going{};
   /// step limit for shrinking the witness; 0 disables shrinking
   std::uint64_t witness_steps = 200'000;
   checkers::Names names{};  // The names of keys and values, for the texts in the result.
-  bool fast_paths = true;  // If this is false, only the search runs, so that it can be compared with the fast paths.
+  /// If this is false, only the search runs, so that it can be compared with the fast paths.
+  bool fast_paths = true;
 };
 
 /// An operation of a witness, with all that a report or a picture needs.
 struct WitnessOperation {
-  std::uint32_t index = 0;  // An index into the operations that were checked.
+  std::uint32_t index = 0;   // An index into the operations that were checked.
   std::uint32_t source = 0;  // Operation::source
   std::int32_t process = 0;
   std::uint32_t invoke_index = 0;
   std::uint32_t completion_index = no_event;  // This is no_event for an indefinite operation.
   bool indefinite = false;
-  bool placed = false;  // Whether the operation is in the longest order found. If so, `position` is its zero-based index.
+  /// Whether the operation is in the longest order found. If so, `position` is its zero-based
+  /// index.
+  bool placed = false;
   std::uint32_t position = 0;
   bool stuck = false;  // Whether this is the operation that cannot be ordered.
-  std::string text;  // A description such as "write 3" or "read -> 4".
+  std::string text;    // A description such as "write 3" or "read -> 4".
 };
 
 struct Result {
   using Verdict = checkers::Verdict;
 
   Verdict::Outcome outcome = Verdict::Outcome::valid;
-  std::string reason;  // The reason why the check could not decide, if the result is `unknown`.
+  std::string reason;     // The reason why the check could not decide, if the result is `unknown`.
   std::string algorithm;  // The algorithm that decided, such as "search" or "register zones".
-  std::string object;  // The key with the `invalid` or `unknown` result, if the history is split by key.
+  /// The key with the `invalid` or `unknown` result, if the history is split by key.
+  std::string object;
   /// An order in which the operations can have taken effect, as indices into the checked
   /// operations. If the history is valid, the order covers all operations, key by key. Otherwise it
   /// is the longest order found for the object that failed. It is empty if a fast path found a
@@ -69,9 +76,9 @@ struct Result {
 
   std::uint64_t operations = 0;
   std::uint64_t indefinite = 0;
-  std::uint64_t objects = 0;  // The number of parts that were checked separately.
+  std::uint64_t objects = 0;         // The number of parts that were checked separately.
   std::uint64_t configurations = 0;  // The number of configurations that the search visited.
-  std::size_t peak_bytes = 0;  // The peak size of the search's tables.
+  std::size_t peak_bytes = 0;        // The peak size of the search's tables.
 };
 
 /// Converts `result` to the verdict type that all checkers share. The anomaly is

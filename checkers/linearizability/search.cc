@@ -25,7 +25,8 @@ bool Budget::spend(std::uint64_t steps, std::size_t bytes_in_use) {
   peak_bytes_ = std::max(peak_bytes_, bytes_in_use);
   if (!reason_.empty()) return false;
   if (bytes_in_use > options_.memory_bytes) {
-    reason_ = fmt::format("the search needs more than the {} MB of memory allowed", options_.memory_bytes >> 20);
+    reason_ = fmt::format("the search needs more than the {} MB of memory allowed",
+                          options_.memory_bytes >> 20);
   } else if (spent_ > steps_) {
     reason_ = fmt::format("the search needs more than the {} steps allowed", steps_);
     over_ = true;
@@ -68,7 +69,8 @@ class UsedLists {
         a = nodes_[a].parent;
       }
     }
-    return std::all_of(missing_.begin(), missing_.end(), [&](std::uint32_t operation) { return marks_[operation] == mark_; });
+    return std::all_of(missing_.begin(), missing_.end(),
+                       [&](std::uint32_t operation) { return marks_[operation] == mark_; });
   }
 
   std::size_t bytes() const { return nodes_.capacity() * sizeof(Node); }
@@ -93,13 +95,15 @@ class Visited {
 
   // Records a configuration. Returns false if it was already explored with the same indefinite
   // operations used, or a subset of them.
-  bool insert(std::uint32_t level, std::uint32_t state, std::span<const std::uint64_t> placed, std::uint32_t used,
-              UsedLists& lists) {
-    std::uint64_t hash = mix64((std::uint64_t{level} << 32 | state) ^ 0x9e3779b97f4a7c15u, 0xd6e8feb86659fd93u);
+  bool insert(std::uint32_t level, std::uint32_t state, std::span<const std::uint64_t> placed,
+              std::uint32_t used, UsedLists& lists) {
+    std::uint64_t hash =
+        mix64((std::uint64_t{level} << 32 | state) ^ 0x9e3779b97f4a7c15u, 0xd6e8feb86659fd93u);
     for (const std::uint64_t word : placed) hash = mix64(hash ^ word, 0xa0761d6478bd642fu);
     const auto same = [&](std::uint32_t row) {
       return entries_[row].level == level && entries_[row].state == state &&
-             std::equal(placed.begin(), placed.end(), placed_.begin() + static_cast<std::ptrdiff_t>(row * words_));
+             std::equal(placed.begin(), placed.end(),
+                        placed_.begin() + static_cast<std::ptrdiff_t>(row * words_));
     };
 
     const std::uint32_t first = index_.find(hash, same);
@@ -125,7 +129,8 @@ class Visited {
 
   std::size_t size() const { return entries_.size(); }
   std::size_t bytes() const {
-    return entries_.capacity() * sizeof(Entry) + placed_.capacity() * sizeof(std::uint64_t) + index_.bytes();
+    return entries_.capacity() * sizeof(Entry) + placed_.capacity() * sizeof(std::uint64_t) +
+           index_.bytes();
   }
 
  private:
@@ -194,7 +199,9 @@ class Search {
     Phase phase = Phase::due;
   };
 
-  static constexpr std::uint32_t retired = std::uint32_t{1} << 31;  // A trail entry with this flag records that an operation's completion was passed, not that the operation was ordered.
+  // A trail entry with this flag records that an operation's completion was passed, not that the
+  // operation was ordered.
+  static constexpr std::uint32_t retired = std::uint32_t{1} << 31;
 
   std::uint32_t head(List list) const { return count_ + list; }
 
@@ -235,9 +242,12 @@ class Search {
   // must happen are ordered by completion, and the others by invocation.
   void find_twins() {
     std::uint32_t kinds = 0;
-    for (const SearchOperation& operation : operations_) kinds = std::max(kinds, operation.kind + 1);
+    for (const SearchOperation& operation : operations_)
+      kinds = std::max(kinds, operation.kind + 1);
     std::vector<std::uint32_t> last(kinds, no_row);
-    const auto follow = [&](std::uint32_t i) { twin_[i] = std::exchange(last[operations_[i].kind], i); };
+    const auto follow = [&](std::uint32_t i) {
+      twin_[i] = std::exchange(last[operations_[i].kind], i);
+    };
     for (const std::uint32_t i : completions_) follow(i);
     std::fill(last.begin(), last.end(), no_row);
     for (std::uint32_t i = 0; i < count_; ++i) {
@@ -290,7 +300,9 @@ class Search {
   }
 
   // Returns the event before which an operation must be invoked to be ordered at `level`.
-  std::uint32_t horizon(std::uint32_t level) const { return operations_[completions_[level]].completion; }
+  std::uint32_t horizon(std::uint32_t level) const {
+    return operations_[completions_[level]].completion;
+  }
 
   // Passes all completions that can be passed without a choice.
   void advance(Frame& frame) {
@@ -313,7 +325,8 @@ class Search {
   // Returns whether an equal operation that completes earlier could be ordered instead.
   bool has_earlier_twin(std::uint32_t i, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
-    for (std::uint32_t twin = twin_[i]; twin != no_row && operations_[twin].completion >= end; twin = twin_[twin]) {
+    for (std::uint32_t twin = twin_[i]; twin != no_row && operations_[twin].completion >= end;
+         twin = twin_[twin]) {
       if (!placed_[twin] && operations_[twin].invoke < end) return true;
     }
     return false;
@@ -323,8 +336,10 @@ class Search {
   // operation.
   bool has_definite_twin(std::uint32_t i, std::uint32_t to, const Frame& frame) const {
     const std::uint32_t end = horizon(frame.level);
-    for (std::uint32_t other = next_[head(changing)]; other < count_ && operations_[other].invoke < end; other = next_[other]) {
-      if (operations_[other].input == operations_[i].input && stepper_.step(frame.state, operations_[other].kind) == to)
+    for (std::uint32_t other = next_[head(changing)];
+         other < count_ && operations_[other].invoke < end; other = next_[other]) {
+      if (operations_[other].input == operations_[i].input &&
+          stepper_.step(frame.state, operations_[other].kind) == to)
         return true;
     }
     return false;
@@ -341,7 +356,8 @@ class Search {
     if (frame.phase == Phase::due) {
       frame.phase = Phase::changing;
       frame.cursor = head(changing);
-      if (!operations_[due].observes) {  // An observing operation would already be in the order if it fitted.
+      // An observing operation would already be in the order if it fitted.
+      if (!operations_[due].observes) {
         const std::uint32_t to = stepper_.step(frame.state, operations_[due].kind);
         if (to != no_state) return {due, to};
       }
@@ -418,7 +434,8 @@ class Search {
   Frame follow(const Frame& frame, const Move& move) {
     Frame reached{.level = frame.level, .state = move.state, .used = frame.used};
     place(move.operation);
-    if (operations_[move.operation].optional()) reached.used = used_lists_.with(frame.used, move.operation);
+    if (operations_[move.operation].optional())
+      reached.used = used_lists_.with(frame.used, move.operation);
     advance(reached);
     return reached;
   }
@@ -439,7 +456,8 @@ class Search {
     has_best_ = true;
     best_reach_ = reach;
     best_trail_.resize(shared_);
-    best_trail_.insert(best_trail_.end(), trail_.begin() + static_cast<std::ptrdiff_t>(shared_), trail_.end());
+    best_trail_.insert(best_trail_.end(), trail_.begin() + static_cast<std::ptrdiff_t>(shared_),
+                       trail_.end());
     shared_ = best_trail_.size();
   }
 
@@ -451,10 +469,12 @@ class Search {
     for (std::uint32_t i = next_[head(observing)]; i < count_; i = next_[i]) {
       if (operations_[i].invoke > end && ++ahead > observers_ahead) break;
       ++steps_;
-      if (!stepper_.out_of_reach(frame.state, operations_[i].kind) || can_be_reset_for(i, frame)) continue;
-      const auto at = std::lower_bound(completions_.begin(), completions_.end(), i, [&](std::uint32_t a, std::uint32_t b) {
-        return operations_[a].completion < operations_[b].completion;
-      });
+      if (!stepper_.out_of_reach(frame.state, operations_[i].kind) || can_be_reset_for(i, frame))
+        continue;
+      const auto at = std::lower_bound(
+          completions_.begin(), completions_.end(), i, [&](std::uint32_t a, std::uint32_t b) {
+            return operations_[a].completion < operations_[b].completion;
+          });
       keep_longest(static_cast<std::uint32_t>(at - completions_.begin()));
       return true;
     }
@@ -464,7 +484,8 @@ class Search {
   bool can_be_reset_for(std::uint32_t observer, const Frame& frame) {
     for (const List list : {changing, indefinite}) {
       const std::uint32_t end = operations_[observer].completion;
-      for (std::uint32_t i = next_[head(list)]; i < count_ && operations_[i].invoke < end; i = next_[i]) {
+      for (std::uint32_t i = next_[head(list)]; i < count_ && operations_[i].invoke < end;
+           i = next_[i]) {
         if (!operations_[i].resets) continue;
         const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
         if (to != no_state && !stepper_.out_of_reach(to, operations_[observer].kind)) return true;
@@ -474,24 +495,28 @@ class Search {
   }
 
   std::size_t bytes() const {
-    return visited_.bytes() + used_lists_.bytes() + stepper_.bytes() + frames_.capacity() * sizeof(Frame) +
-           std::size_t{count_} * bytes_per_operation;
+    return visited_.bytes() + used_lists_.bytes() + stepper_.bytes() +
+           frames_.capacity() * sizeof(Frame) + std::size_t{count_} * bytes_per_operation;
   }
 
-  static constexpr std::uint32_t observers_ahead = 2;  // hopeless() looks ahead at this many observers that are not invoked yet.
-  static constexpr std::size_t bytes_per_operation = 64;  // This estimate covers the arrays below and the trails.
+  // hopeless() looks ahead at this many observers that are not invoked yet.
+  static constexpr std::uint32_t observers_ahead = 2;
+  // This estimate covers the arrays below and the trails.
+  static constexpr std::size_t bytes_per_operation = 64;
 
   const std::span<const SearchOperation> operations_;
   const std::uint32_t count_;
   Stepper& stepper_;
   Budget& budget_;
-  std::vector<std::uint32_t> completions_;  // The operations that must happen, in order of completion. A level is an index into this list.
+  // The operations that must happen, in order of completion. A level is an index into this list.
+  std::vector<std::uint32_t> completions_;
   std::vector<std::uint32_t> next_;
   std::vector<std::uint32_t> previous_;
   std::vector<bool> placed_;
   std::vector<std::uint32_t> twin_;
   std::vector<std::uint32_t> slot_;
-  std::vector<std::uint64_t> slots_;  // A bit set of the ordered operations whose completion has not been passed yet.
+  // A bit set of the ordered operations whose completion has not been passed yet.
+  std::vector<std::uint64_t> slots_;
   std::vector<std::uint32_t> trail_;
   std::vector<Frame> frames_;
   UsedLists used_lists_;
@@ -505,7 +530,8 @@ class Search {
 
 }  // namespace
 
-SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget) {
+SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper,
+                     Budget& budget) {
   return Search(operations, stepper, budget).run();
 }
 

@@ -50,12 +50,13 @@ class Stepper {
 
 struct SearchOperation {
   std::uint32_t invoke = 0;
-  std::uint32_t completion = no_event;  // With no_event, the operation may happen at any time, or never.
-  std::uint32_t kind = 0;  // Operations with the same input and output have the same kind.
+  /// With no_event, the operation may happen at any time, or never.
+  std::uint32_t completion = no_event;
+  std::uint32_t kind = 0;   // Operations with the same input and output have the same kind.
   std::uint32_t input = 0;  // Operations with the same input have the same number here.
-  bool observes = false;  // Whether the operation leaves every state unchanged.
-  bool resets = false;  // Whether the resulting state is independent of the previous state.
-  bool bounded = false;  // Whether `completion` belongs to another operation.
+  bool observes = false;    // Whether the operation leaves every state unchanged.
+  bool resets = false;      // Whether the resulting state is independent of the previous state.
+  bool bounded = false;     // Whether `completion` belongs to another operation.
 
   bool optional() const { return completion == no_event; }
 };
@@ -99,7 +100,8 @@ struct SearchOutcome {
   /// that must happen. Otherwise it is the longest order found, meaning the one that passes the
   /// most completions.
   std::vector<std::uint32_t> order{};
-  std::uint32_t stuck = no_event;  // The operation whose completion could not be passed, if the history is invalid.
+  /// The operation whose completion could not be passed, if the history is invalid.
+  std::uint32_t stuck = no_event;
   std::uint64_t configurations = 0;
 };
 

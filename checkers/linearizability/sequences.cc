@@ -17,15 +17,17 @@ namespace {
 
 // The known facts about one value of one object.
 struct Seen {
-  std::uint32_t puts = 0;  // The number of puts of the value, including indefinite puts.
+  std::uint32_t puts = 0;   // The number of puts of the value, including indefinite puts.
   std::uint32_t takes = 0;  // The number of operations that returned the value.
-  std::uint32_t first = no_event;  // The earliest completion of an operation that returned the value.
+  // The earliest completion of an operation that returned the value.
+  std::uint32_t first = no_event;
 };
 
 // Drops each indefinite put whose value was never seen. Bounds an indefinite put if it is the only
 // possible source of a value that was seen.
 template <class IsPut>
-void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values, bool drop_unseen, IsPut put_value) {
+void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values,
+                  bool drop_unseen, IsPut put_value) {
   std::erase_if(items, [&](Item& item) {
     if (!item.optional()) return false;
     const std::optional<Value> value = put_value(item);
@@ -58,10 +60,12 @@ void refine_queue(std::span<const QueueOperation> operations, std::vector<Item>&
   });
 }
 
-Sentence describe_queue(const QueueInput& input, const QueueOutput* output, std::string_view put, std::string_view take) {
+Sentence describe_queue(const QueueInput& input, const QueueOutput* output, std::string_view put,
+                        std::string_view take) {
   if (input.kind == QueueInput::Kind::put) return say("{} {}", put, value_text(input.value));
   if (output == nullptr) return say("{} -> ?", take);
-  return output->value == nil ? say("{} -> empty", take) : say("{} -> {}", take, value_text(output->value));
+  return output->value == nil ? say("{} -> empty", take)
+                              : say("{} -> {}", take, value_text(output->value));
 }
 
 bool takes_nothing(const QueueInput& input, const QueueOutput* output) {
@@ -69,11 +73,13 @@ bool takes_nothing(const QueueInput& input, const QueueOutput* output) {
 }
 
 std::uint64_t hash_queue_input(const QueueInput& input) {
-  return mixed(static_cast<int>(input.kind), input.key, input.kind == QueueInput::Kind::put ? input.value : 0);
+  return mixed(static_cast<int>(input.kind), input.key,
+               input.kind == QueueInput::Kind::put ? input.value : 0);
 }
 
 // `last_in_first_out` selects the end of the sequence that a take removes from.
-std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state, const QueueInput& input, const QueueOutput* output,
+std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state,
+                                              const QueueInput& input, const QueueOutput* output,
                                               bool last_in_first_out) {
   std::vector<Value> next = state;
   if (input.kind == QueueInput::Kind::put) {
@@ -92,24 +98,30 @@ std::optional<std::vector<Value>> apply_queue(const std::vector<Value>& state, c
 bool touched_by(const QueueOperation& operation, std::vector<std::int64_t>& values) {
   const bool put = operation.input.kind == QueueInput::Kind::put;
   if (put) values.push_back(operation.input.value);
-  if (!put && operation.ok() && operation.output.value != nil) values.push_back(operation.output.value);
+  if (!put && operation.ok() && operation.output.value != nil)
+    values.push_back(operation.output.value);
   return true;
 }
 
-std::size_t sequence_bytes(const std::vector<Value>& state) { return state.capacity() * sizeof(Value); }
+std::size_t sequence_bytes(const std::vector<Value>& state) {
+  return state.capacity() * sizeof(Value);
+}
 
 }  // namespace
 
-// --- queue ------------------------------------------------------------------------------------------------------------------
+// --- queue ---------------------------------------------------------------------------------------
 
 Queue::State Queue::initial() const { return {}; }
 
-std::optional<Queue::State> Queue::apply(const State& state, const QueueInput& input, const QueueOutput* output) const {
+std::optional<Queue::State> Queue::apply(const State& state, const QueueInput& input,
+                                         const QueueOutput* output) const {
   return apply_queue(state, input, output, false);
 }
 
 std::uint64_t Queue::hash(const State& state) const { return mixed_all(state); }
-bool Queue::observes(const QueueInput& input, const QueueOutput* output) const { return takes_nothing(input, output); }
+bool Queue::observes(const QueueInput& input, const QueueOutput* output) const {
+  return takes_nothing(input, output);
+}
 bool Queue::blind(const QueueInput& input) const { return input.kind == QueueInput::Kind::put; }
 std::size_t Queue::bytes(const State& state) const { return sequence_bytes(state); }
 std::uint64_t Queue::hash_input(const QueueInput& input) const { return hash_queue_input(input); }
@@ -127,16 +139,19 @@ Sentence Queue::describe(const QueueInput& input, const QueueOutput* output) con
   return describe_queue(input, output, "enqueue", "dequeue");
 }
 
-// --- stack ------------------------------------------------------------------------------------------------------------------
+// --- stack ---------------------------------------------------------------------------------------
 
 Stack::State Stack::initial() const { return {}; }
 
-std::optional<Stack::State> Stack::apply(const State& state, const QueueInput& input, const QueueOutput* output) const {
+std::optional<Stack::State> Stack::apply(const State& state, const QueueInput& input,
+                                         const QueueOutput* output) const {
   return apply_queue(state, input, output, true);
 }
 
 std::uint64_t Stack::hash(const State& state) const { return mixed_all(state); }
-bool Stack::observes(const QueueInput& input, const QueueOutput* output) const { return takes_nothing(input, output); }
+bool Stack::observes(const QueueInput& input, const QueueOutput* output) const {
+  return takes_nothing(input, output);
+}
 bool Stack::blind(const QueueInput& input) const { return input.kind == QueueInput::Kind::put; }
 std::size_t Stack::bytes(const State& state) const { return sequence_bytes(state); }
 std::uint64_t Stack::hash_input(const QueueInput& input) const { return hash_queue_input(input); }
@@ -154,38 +169,45 @@ Sentence Stack::describe(const QueueInput& input, const QueueOutput* output) con
   return describe_queue(input, output, "push", "pop");
 }
 
-// --- log --------------------------------------------------------------------------------------------------------------------
+// --- log -----------------------------------------------------------------------------------------
 
 Log::State Log::initial() const { return {}; }
 
-std::optional<Log::State> Log::apply(const State& state, const LogInput& input, const LogOutput* output) const {
+std::optional<Log::State> Log::apply(const State& state, const LogInput& input,
+                                     const LogOutput* output) const {
   if (input.kind == LogInput::Kind::append) {
-    const bool fits =
-        output == nullptr || output->offset == checkers::no_offset || output->offset == static_cast<std::int64_t>(state.size());
+    const bool fits = output == nullptr || output->offset == checkers::no_offset ||
+                      output->offset == static_cast<std::int64_t>(state.size());
     if (!fits) return std::nullopt;
     State next = state;
     next.push_back(input.value);
     return next;
   }
   if (output == nullptr) return state;
-  const auto from = static_cast<std::size_t>(std::clamp<std::int64_t>(input.from, 0, static_cast<std::int64_t>(state.size())));
+  const auto from = static_cast<std::size_t>(
+      std::clamp<std::int64_t>(input.from, 0, static_cast<std::int64_t>(state.size())));
   const std::size_t there = state.size() - from;
   const std::size_t count = output->values.size();
   if (count > there || (output->to_end && count < there)) return std::nullopt;
-  const bool same = std::equal(output->values.begin(), output->values.end(), state.begin() + static_cast<std::ptrdiff_t>(from));
+  const bool same = std::equal(output->values.begin(), output->values.end(),
+                               state.begin() + static_cast<std::ptrdiff_t>(from));
   return same ? std::optional(state) : std::nullopt;
 }
 
 std::uint64_t Log::hash(const State& state) const { return mixed_all(state); }
-bool Log::observes(const LogInput& input, const LogOutput*) const { return input.kind == LogInput::Kind::read; }
+bool Log::observes(const LogInput& input, const LogOutput*) const {
+  return input.kind == LogInput::Kind::read;
+}
 bool Log::resets(const LogInput&) const { return false; }
 
 bool Log::out_of_reach(const State& state, const LogInput& input, const LogOutput& output) const {
-  const auto from = static_cast<std::size_t>(std::clamp<std::int64_t>(input.from, 0, static_cast<std::int64_t>(state.size())));
+  const auto from = static_cast<std::size_t>(
+      std::clamp<std::int64_t>(input.from, 0, static_cast<std::int64_t>(state.size())));
   const std::size_t there = state.size() - from;
   const std::size_t count = output.values.size();
   if (output.to_end && there > count) return true;
-  return !std::equal(output.values.begin(), output.values.begin() + static_cast<std::ptrdiff_t>(std::min(there, count)),
+  return !std::equal(output.values.begin(),
+                     output.values.begin() + static_cast<std::ptrdiff_t>(std::min(there, count)),
                      state.begin() + static_cast<std::ptrdiff_t>(from));
 }
 
@@ -229,7 +251,8 @@ Sentence Log::describe(const LogInput& input, const LogOutput* output) const {
   using checkers::part::Offset;
   if (input.kind == LogInput::Kind::append) {
     const bool told = output != nullptr && output->offset != checkers::no_offset;
-    return say("append {}{}", value_text(input.value), told ? say(" -> offset {}", Offset{output->offset}) : "");
+    return say("append {}{}", value_text(input.value),
+               told ? say(" -> offset {}", Offset{output->offset}) : "");
   }
   const Sentence from = input.from == 0 ? "" : say(" from {}", Offset{input.from});
   if (output == nullptr) return say("read{} -> ?", from);

@@ -34,7 +34,7 @@ class GrowingSet {
 
   struct Element {
     Value value;
-    std::uint32_t add;  // The item index of the add.
+    std::uint32_t add;   // The item index of the add.
     std::uint32_t rank;  // The rank of the first read that contains the element.
   };
   struct Rank {
@@ -46,10 +46,13 @@ class GrowingSet {
     auto key() const { return std::tie(rank, read, invoke); }
   };
 
-  const std::vector<Value>& elements_of(std::uint32_t item) const { return operations_[items_[item].index].output.elements; }
+  const std::vector<Value>& elements_of(std::uint32_t item) const {
+    return operations_[items_[item].index].output.elements;
+  }
 
   std::uint32_t row_of(Value value) const {
-    return index_.find(mixed(value), [&](std::uint32_t row) { return elements_[row].value == value; });
+    return index_.find(mixed(value),
+                       [&](std::uint32_t row) { return elements_[row].value == value; });
   }
 
   // Returns false if the algorithm does not apply.
@@ -60,11 +63,12 @@ class GrowingSet {
         reads_.push_back(i);
         continue;
       }
-      const bool plain =
-          operation.input.kind == SetInput::Kind::add && (!operation.ok() || operation.output.result != SetOutput::Reply::no);
+      const bool plain = operation.input.kind == SetInput::Kind::add &&
+                         (!operation.ok() || operation.output.result != SetOutput::Reply::no);
       if (!plain || row_of(operation.input.element) != checkers::no_row) return false;
       elements_.push_back({operation.input.element, i, unseen});
-      index_.insert(mixed(operation.input.element), static_cast<std::uint32_t>(elements_.size() - 1),
+      index_.insert(mixed(operation.input.element),
+                    static_cast<std::uint32_t>(elements_.size() - 1),
                     [&](std::uint32_t row) { return mixed(elements_[row].value); });
     }
     std::sort(reads_.begin(), reads_.end(), [&](std::uint32_t a, std::uint32_t b) {
@@ -115,9 +119,11 @@ class GrowingSet {
   bool sweep() {
     for (const Element& element : elements_) {
       const Item& add = items_[element.add];
-      if (element.rank != unseen || !add.optional()) positions_.push_back({element.rank, false, add.invoke, element.add});
+      if (element.rank != unseen || !add.optional())
+        positions_.push_back({element.rank, false, add.invoke, element.add});
     }
-    std::sort(positions_.begin(), positions_.end(), [](const Rank& a, const Rank& b) { return a.key() < b.key(); });
+    std::sort(positions_.begin(), positions_.end(),
+              [](const Rank& a, const Rank& b) { return a.key() < b.key(); });
     const Rank* latest = nullptr;
     for (const Rank& position : positions_) {
       if (latest == nullptr || position.invoke > latest->invoke) latest = &position;
@@ -152,7 +158,7 @@ class GrowingSet {
   const std::span<const Item> items_;
   std::vector<Element> elements_;
   checkers::FlatIndex index_;
-  std::vector<std::uint32_t> reads_;  // The reads, sorted by size.
+  std::vector<std::uint32_t> reads_;       // The reads, sorted by size.
   std::vector<std::uint32_t> first_read_;  // The first read of each rank.
   std::vector<Rank> positions_;
   Decision decision_{.algorithm = "set order"};
@@ -160,7 +166,8 @@ class GrowingSet {
 
 }  // namespace
 
-std::optional<Decision> Set::decide(std::span<const SetOperation> operations, std::span<const Item> items) const {
+std::optional<Decision> Set::decide(std::span<const SetOperation> operations,
+                                    std::span<const Item> items) const {
   return GrowingSet(operations, items).decide();
 }
 

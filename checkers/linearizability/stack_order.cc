@@ -30,7 +30,8 @@ constexpr std::uint32_t nothing = no_event;
 // Finds the position of the largest key in a range of positions.
 class LargestTree {
  public:
-  explicit LargestTree(std::size_t size) : leaves_(std::bit_ceil(std::max<std::size_t>(size, 1))), keys_(2 * leaves_, -1) {}
+  explicit LargestTree(std::size_t size)
+      : leaves_(std::bit_ceil(std::max<std::size_t>(size, 1))), keys_(2 * leaves_, -1) {}
 
   void set(std::size_t position, std::int64_t key) {
     std::size_t node = leaves_ + position;
@@ -78,7 +79,9 @@ class CoverTree {
         most_(2 * leaves_, 0),
         added_(2 * leaves_, 0) {}
 
-  void add(std::size_t begin, std::size_t end, std::int32_t amount) { add(1, 0, leaves_, begin, end, amount); }
+  void add(std::size_t begin, std::size_t end, std::int32_t amount) {
+    add(1, 0, leaves_, begin, end, amount);
+  }
 
   // Returns the first moment in [begin, end) whose coverage matches `covered`, or `end` if there is
   // none.
@@ -87,7 +90,8 @@ class CoverTree {
   }
 
  private:
-  void add(std::size_t node, std::size_t low, std::size_t high, std::size_t begin, std::size_t end, std::int32_t amount) {
+  void add(std::size_t node, std::size_t low, std::size_t high, std::size_t begin, std::size_t end,
+           std::int32_t amount) {
     if (end <= low || high <= begin) return;
     if (begin <= low && high <= end) {
       least_[node] += amount;
@@ -102,14 +106,17 @@ class CoverTree {
     most_[node] = std::max(most_[2 * node], most_[2 * node + 1]) + added_[node];
   }
 
-  std::size_t first(std::size_t node, std::size_t low, std::size_t high, std::size_t begin, std::size_t end, bool covered,
-                    std::int32_t above) const {
+  std::size_t first(std::size_t node, std::size_t low, std::size_t high, std::size_t begin,
+                    std::size_t end, bool covered, std::int32_t above) const {
     if (end <= low || high <= begin) return end;
     if (covered ? most_[node] + above == 0 : least_[node] + above > 0) return end;
     if (high - low == 1) return (least_[node] + above > 0) == covered ? low : end;
     const std::size_t middle = (low + high) / 2;
-    const std::size_t left = first(2 * node, low, middle, begin, end, covered, above + added_[node]);
-    return left < end ? left : first(2 * node + 1, middle, high, begin, end, covered, above + added_[node]);
+    const std::size_t left =
+        first(2 * node, low, middle, begin, end, covered, above + added_[node]);
+    return left < end
+               ? left
+               : first(2 * node + 1, middle, high, begin, end, covered, above + added_[node]);
   }
 
   std::size_t leaves_;
@@ -121,8 +128,10 @@ class CoverTree {
 class StackOrder {
  public:
   StackOrder(std::vector<QueueValue> values) : values_(std::move(values)) {
-    std::erase_if(values_, [](const QueueValue& value) { return value.put_end >= value.take_begin; });
-    std::sort(values_.begin(), values_.end(), [](const QueueValue& a, const QueueValue& b) { return a.put_end < b.put_end; });
+    std::erase_if(values_,
+                  [](const QueueValue& value) { return value.put_end >= value.take_begin; });
+    std::sort(values_.begin(), values_.end(),
+              [](const QueueValue& a, const QueueValue& b) { return a.put_end < b.put_end; });
     for (const QueueValue& value : values_) {
       moments_.push_back(value.put_end);
       moments_.push_back(value.take_begin);
@@ -138,8 +147,12 @@ class StackOrder {
 
     taken_.assign(values_.size(), false);
     CoverTree cover(moments_.size());
-    LargestTree early(values_.size());  // This tree finds the row with the earliest push among the values that are not yet in `bottoms`.
-    LargestTree bottoms(values_.size());  // This tree finds the row with the latest pop among the values that were pushed early enough for their run.
+    // This tree finds the row with the earliest push among the values that are not yet in
+    // `bottoms`.
+    LargestTree early(values_.size());
+    // This tree finds the row with the latest pop among the values that were pushed early enough
+    // for their run.
+    LargestTree bottoms(values_.size());
     for (std::uint32_t row = 0; row < values_.size(); ++row) {
       cover.add(moment(values_[row].put_end), moment(values_[row].take_begin), 1);
       early.set(row, latest_push - values_[row].put_begin);
@@ -157,8 +170,8 @@ class StackOrder {
       // The run lasts from moment `begin` to moment `end`. Its values are adjacent, because values
       // are sorted by the end of their push.
       const std::uint32_t first = first_row_from(moments_[begin]);
-      const std::uint32_t last =
-          end < moments_.size() ? first_row_from(moments_[end]) : static_cast<std::uint32_t>(values_.size());
+      const std::uint32_t last = end < moments_.size() ? first_row_from(moments_[end])
+                                                       : static_cast<std::uint32_t>(values_.size());
       const std::int64_t run_begin = moments_[begin];
       for (;;) {
         const std::uint32_t row = early.find(first, last, latest_push - run_begin);
@@ -186,16 +199,19 @@ class StackOrder {
 
   // A value that is never popped counts as popped after all events.
   static std::int64_t pop_end(const QueueValue& value) {
-    return value.take == nothing ? std::numeric_limits<std::int64_t>::max() : std::int64_t{value.take_end};
+    return value.take == nothing ? std::numeric_limits<std::int64_t>::max()
+                                 : std::int64_t{value.take_end};
   }
 
   std::size_t moment(std::uint32_t event) const {
-    return static_cast<std::size_t>(std::lower_bound(moments_.begin(), moments_.end(), event) - moments_.begin());
+    return static_cast<std::size_t>(std::lower_bound(moments_.begin(), moments_.end(), event) -
+                                    moments_.begin());
   }
 
   std::uint32_t first_row_from(std::uint32_t event) const {
     const auto row =
-        std::partition_point(values_.begin(), values_.end(), [&](const QueueValue& value) { return value.put_end < event; });
+        std::partition_point(values_.begin(), values_.end(),
+                             [&](const QueueValue& value) { return value.put_end < event; });
     return static_cast<std::uint32_t>(row - values_.begin());
   }
 
@@ -207,14 +223,17 @@ class StackOrder {
     return rows;
   }
 
-  std::vector<QueueValue> values_;  // The values that are certainly on the stack at some time, sorted by the end of their push.
-  std::vector<std::uint32_t> moments_;  // The events at which a value starts or stops being certainly on the stack.
+  // The values that are certainly on the stack at some time, sorted by the end of their push.
+  std::vector<QueueValue> values_;
+  // The events at which a value starts or stops being certainly on the stack.
+  std::vector<std::uint32_t> moments_;
   std::vector<bool> taken_;  // Whether each value has been removed as the bottom of a run.
 };
 
 }  // namespace
 
-std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations, std::span<const Item> items) const {
+std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations,
+                                      std::span<const Item> items) const {
   Decision decision{.algorithm = "stack order"};
   const std::optional<QueueValues> found = collect_values(operations, items, decision);
   if (!found) return std::nullopt;

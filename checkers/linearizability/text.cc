@@ -10,7 +10,9 @@ constexpr std::size_t letters_shown = 40;
 
 }  // namespace
 
-Sentence value_text(Value value) { return value == nil ? "nil" : Sentence(checkers::part::Value{value}); }
+Sentence value_text(Value value) {
+  return value == nil ? "nil" : Sentence(checkers::part::Value{value});
+}
 
 Sentence values_text(std::span<const Value> values) {
   Sentence text = "[";
@@ -27,7 +29,8 @@ Sentence values_text(std::span<const Value> values) {
 
 std::string shortened(std::string_view text) {
   if (text.size() <= letters_shown) return fmt::format("\"{}\"", text);
-  return fmt::format("\"{}...{}\"", text.substr(0, letters_shown / 2), text.substr(text.size() - letters_shown / 2));
+  return fmt::format("\"{}...{}\"", text.substr(0, letters_shown / 2),
+                     text.substr(text.size() - letters_shown / 2));
 }
 
 }  // namespace faultline::linearizability

@@ -22,7 +22,8 @@ std::uint64_t mixed(Numbers... numbers) {
 
 inline std::uint64_t mixed_all(std::span<const Value> values) {
   std::uint64_t hash = values.size();
-  for (const Value value : values) hash = mix64(hash ^ static_cast<std::uint64_t>(value), 0xa0761d6478bd642fu) + 1;
+  for (const Value value : values)
+    hash = mix64(hash ^ static_cast<std::uint64_t>(value), 0xa0761d6478bd642fu) + 1;
   return hash;
 }
 

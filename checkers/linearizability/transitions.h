@@ -31,7 +31,8 @@ class Transitions final : public Stepper {
   /// Converts an item to the form that the search uses.
   SearchOperation operation(const Item& item) {
     const Op& operation = operations_[item.index];
-    SearchOperation result{.invoke = item.invoke, .completion = item.completion, .bounded = item.bounded};
+    SearchOperation result{
+        .invoke = item.invoke, .completion = item.completion, .bounded = item.bounded};
     result.observes = observes(operation);
     if constexpr (Foreseeing<M>) result.resets = model_.resets(operation.input);
     result.input = input_id(item.index);
@@ -55,21 +56,26 @@ class Transitions final : public Stepper {
 
   std::uint32_t step(std::uint32_t state, std::uint32_t kind) override {
     const std::uint64_t hash = FlatIndex::hash(state, kind);
-    const std::uint32_t known =
-        step_index_.find(hash, [&](std::uint32_t row) { return steps_[row].state == state && steps_[row].kind == kind; });
+    const std::uint32_t known = step_index_.find(hash, [&](std::uint32_t row) {
+      return steps_[row].state == state && steps_[row].kind == kind;
+    });
     if (known != checkers::no_row) return steps_[known].to;
     const Op& operation = operations_[kinds_[kind].example];
-    std::optional<typename M::State> next = model_.apply(states_[state], operation.input, told(operation));
+    std::optional<typename M::State> next =
+        model_.apply(states_[state], operation.input, told(operation));
     const std::uint32_t to = next ? state_id(std::move(*next)) : no_state;
     const auto row = static_cast<std::uint32_t>(steps_.size());
     steps_.push_back({state, kind, to});
-    step_index_.insert(hash, row, [&](std::uint32_t other) { return FlatIndex::hash(steps_[other].state, steps_[other].kind); });
+    step_index_.insert(hash, row, [&](std::uint32_t other) {
+      return FlatIndex::hash(steps_[other].state, steps_[other].kind);
+    });
     return to;
   }
 
   bool foresees() const override { return Foreseeing<M>; }
 
-  bool out_of_reach([[maybe_unused]] std::uint32_t state, [[maybe_unused]] std::uint32_t kind) override {
+  bool out_of_reach([[maybe_unused]] std::uint32_t state,
+                    [[maybe_unused]] std::uint32_t kind) override {
     if constexpr (Foreseeing<M>) {
       const Op& operation = operations_[kinds_[kind].example];
       return model_.out_of_reach(states_[state], operation.input, operation.output);
@@ -78,8 +84,8 @@ class Transitions final : public Stepper {
   }
 
   std::size_t bytes() const override {
-    return states_.size() * (sizeof(typename M::State) + sizeof(std::uint64_t)) + heap_bytes_ + state_index_.bytes() +
-           steps_.capacity() * sizeof(Step) + step_index_.bytes();
+    return states_.size() * (sizeof(typename M::State) + sizeof(std::uint64_t)) + heap_bytes_ +
+           state_index_.bytes() + steps_.capacity() * sizeof(Step) + step_index_.bytes();
   }
 
  private:
@@ -98,7 +104,8 @@ class Transitions final : public Stepper {
 
   std::uint32_t state_id(typename M::State state) {
     const std::uint64_t hash = model_.hash(state);
-    const std::uint32_t known = state_index_.find(hash, [&](std::uint32_t row) { return states_[row] == state; });
+    const std::uint32_t known =
+        state_index_.find(hash, [&](std::uint32_t row) { return states_[row] == state; });
     if (known != checkers::no_row) return known;
     const auto row = static_cast<std::uint32_t>(states_.size());
     if constexpr (Weighed<M>) heap_bytes_ += model_.bytes(state);
@@ -112,7 +119,9 @@ class Transitions final : public Stepper {
   std::uint32_t input_id(std::uint32_t index) {
     if constexpr (Hashable<M>) {
       const typename M::Input& input = operations_[index].input;
-      const auto same = [&](std::uint32_t row) { return operations_[inputs_[row].example].input == input; };
+      const auto same = [&](std::uint32_t row) {
+        return operations_[inputs_[row].example].input == input;
+      };
       return named(inputs_, input_index_, {model_.hash_input(input), index, 0}, same);
     }
     inputs_.push_back({0, index, 0});
@@ -122,7 +131,8 @@ class Transitions final : public Stepper {
   std::uint32_t kind_id(std::uint32_t index, std::uint32_t input) {
     if constexpr (Hashable<M>) {
       const typename M::Output* output = told(operations_[index]);
-      const std::uint64_t hash = mix64(input ^ 0x9e3779b97f4a7c15u, output == nullptr ? 1 : model_.hash_output(*output) | 2);
+      const std::uint64_t hash = mix64(input ^ 0x9e3779b97f4a7c15u,
+                                       output == nullptr ? 1 : model_.hash_output(*output) | 2);
       const auto same = [&](std::uint32_t row) {
         if (kinds_[row].input != input) return false;
         const typename M::Output* other = told(operations_[kinds_[row].example]);
@@ -135,7 +145,8 @@ class Transitions final : public Stepper {
   }
 
   template <class Same>
-  static std::uint32_t named(std::vector<Named>& rows, FlatIndex& index, const Named& wanted, Same same) {
+  static std::uint32_t named(std::vector<Named>& rows, FlatIndex& index, const Named& wanted,
+                             Same same) {
     const std::uint32_t known = index.find(wanted.hash, same);
     if (known != checkers::no_row) return known;
     const auto row = static_cast<std::uint32_t>(rows.size());

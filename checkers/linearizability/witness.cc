@@ -20,7 +20,8 @@ struct Unit {
 
 class Shrinker {
  public:
-  Shrinker(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget)
+  Shrinker(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker,
+           Budget& budget)
       : checker_(checker), budget_(budget), best_{std::move(items), std::move(result), false} {}
 
   Shrunk run() && {
@@ -61,7 +62,9 @@ class Shrinker {
     std::set<std::uint32_t> settled;
     bool any = false;
     for (std::size_t at = best_.items.size(); at-- > 0 && affordable_;) {
-      if (at >= best_.items.size() || !best_.items[at].settles || settled.contains(best_.items[at].component)) continue;
+      if (at >= best_.items.size() || !best_.items[at].settles ||
+          settled.contains(best_.items[at].component))
+        continue;
       const std::uint32_t component = best_.items[at].component;
       std::optional<std::vector<ShrinkItem>> kept = settled_at(best_.items, at);
       if (!kept || kept->size() == best_.items.size() || !try_instead(std::move(*kept))) continue;
@@ -171,7 +174,8 @@ class Shrinker {
 
 }  // namespace
 
-std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items, std::size_t at) {
+std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items,
+                                                  std::size_t at) {
   const ShrinkItem& anchor = items[at];
   std::vector<ShrinkItem> kept;
   for (std::size_t i = 0; i < items.size(); ++i) {
@@ -188,11 +192,13 @@ std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> it
   return kept;
 }
 
-Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget) {
+Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker,
+              Budget& budget) {
   return Shrinker(std::move(items), std::move(result), checker, budget).run();
 }
 
-void assign_components(std::span<ShrinkItem> items, std::vector<std::pair<std::int64_t, std::uint32_t>> touched) {
+void assign_components(std::span<ShrinkItem> items,
+                       std::vector<std::pair<std::int64_t, std::uint32_t>> touched) {
   std::vector<std::uint32_t> parent(items.size());
   std::iota(parent.begin(), parent.end(), 0u);
   const auto root = [&](std::uint32_t i) {
@@ -201,7 +207,8 @@ void assign_components(std::span<ShrinkItem> items, std::vector<std::pair<std::i
   };
   std::sort(touched.begin(), touched.end());
   for (std::size_t i = 1; i < touched.size(); ++i) {
-    if (touched[i].first == touched[i - 1].first) parent[root(touched[i].second)] = root(touched[i - 1].second);
+    if (touched[i].first == touched[i - 1].first)
+      parent[root(touched[i].second)] = root(touched[i - 1].second);
   }
   for (const auto& [value, item] : touched) items[item].component = root(item);
 }

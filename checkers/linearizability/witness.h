@@ -27,8 +27,8 @@ struct ShrinkItem {
   Item item;
   bool observes = false;
   std::uint32_t component = no_component;
-  bool links = false;  // Whether the operation observes all components.
-  bool settles = false;  // See the concept Settling.
+  bool links = false;            // Whether the operation observes all components.
+  bool settles = false;          // See the concept Settling.
   bool always_possible = false;  // See the concept Settling.
 };
 
@@ -38,7 +38,8 @@ struct ShrinkItem {
 /// at the same time.
 ///
 /// If `items` can be ordered, so can the result. Requires: `items[at]` settles.
-std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items, std::size_t at);
+std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> items,
+                                                  std::size_t at);
 
 /// Checks whether some operations can be ordered.
 class OrderChecker {
@@ -51,17 +52,19 @@ class OrderChecker {
 
 struct Shrunk {
   std::vector<ShrinkItem> items;  // The items, sorted by invocation.
-  SearchOutcome result;  // The search result for `items`, which is always invalid.
+  SearchOutcome result;           // The search result for `items`, which is always invalid.
   /// whether it was proven, within the budget, that nothing more can be removed
   bool minimal = false;
 };
 
 /// Requires: `items` are sorted by invocation, and `result` is their search result and is invalid.
-Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker, Budget& budget);
+Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker,
+              Budget& budget);
 
 /// Puts operations in the same component if they share a value, directly or through other
 /// operations. Each entry of `touched` pairs a value with an index into `items`. An item without an
 /// entry is in no component.
-void assign_components(std::span<ShrinkItem> items, std::vector<std::pair<std::int64_t, std::uint32_t>> touched);
+void assign_components(std::span<ShrinkItem> items,
+                       std::vector<std::pair<std::int64_t, std::uint32_t>> touched);
 
 }  // namespace faultline::linearizability

@@ -45,7 +45,8 @@ class Zones {
  private:
   Cluster& cluster_of(Value value) {
     const std::uint64_t hash = mixed(value);
-    const std::uint32_t known = index_.find(hash, [&](std::uint32_t row) { return clusters_[row].value == value; });
+    const std::uint32_t known =
+        index_.find(hash, [&](std::uint32_t row) { return clusters_[row].value == value; });
     if (known != checkers::no_row) return clusters_[known];
     clusters_.push_back({.value = value});
     index_.insert(hash, static_cast<std::uint32_t>(clusters_.size() - 1),
@@ -60,7 +61,8 @@ class Zones {
       if (input.kind == RegisterInput::Kind::cas) return false;
       if (input.kind == RegisterInput::Kind::read) continue;
       Cluster& cluster = cluster_of(input.value);
-      if (cluster.write != no_event || cluster.first_completion < 0) return false;  // The value was written twice.
+      // The value was written twice.
+      if (cluster.write != no_event || cluster.first_completion < 0) return false;
       cluster.write = i;
       if (!items_[i].optional()) widen(cluster, i);
     }
@@ -95,9 +97,11 @@ class Zones {
 
   bool reads_follow_writes() {
     for (Cluster& cluster : clusters_) {
-      if (cluster.write == no_event || cluster.first == no_event) continue;  // Skip the initial value, and indefinite writes whose value was never seen.
+      // Skip the initial value, and indefinite writes whose value was never seen.
+      if (cluster.write == no_event || cluster.first == no_event) continue;
       const Item& write = items_[cluster.write];
-      if (write.optional() && static_cast<std::int64_t>(write.invoke) > cluster.last_invoke) cluster.last_invoke = write.invoke;
+      if (write.optional() && static_cast<std::int64_t>(write.invoke) > cluster.last_invoke)
+        cluster.last_invoke = write.invoke;
       if (cluster.first_completion < static_cast<std::int64_t>(write.invoke)) {
         suspect(cluster);
         return false;
@@ -111,17 +115,21 @@ class Zones {
     for (const Cluster& cluster : clusters_) {
       if (cluster.forward()) forward.push_back(&cluster);
     }
-    const auto begins_before = [](const Cluster* a, const Cluster* b) { return a->first_completion < b->first_completion; };
+    const auto begins_before = [](const Cluster* a, const Cluster* b) {
+      return a->first_completion < b->first_completion;
+    };
     std::sort(forward.begin(), forward.end(), begins_before);
 
     for (std::size_t i = 1; i < forward.size(); ++i) {
-      if (forward[i]->first_completion < forward[i - 1]->last_invoke) return contradict(*forward[i - 1], *forward[i]);
+      if (forward[i]->first_completion < forward[i - 1]->last_invoke)
+        return contradict(*forward[i - 1], *forward[i]);
     }
 
     for (const Cluster& cluster : clusters_) {
       if (cluster.forward() || cluster.first == no_event) continue;
-      const auto after = std::partition_point(forward.begin(), forward.end(),
-                                              [&](const Cluster* zone) { return zone->first_completion < cluster.last_invoke; });
+      const auto after = std::partition_point(
+          forward.begin(), forward.end(),
+          [&](const Cluster* zone) { return zone->first_completion < cluster.last_invoke; });
       if (after == forward.begin()) continue;
       const Cluster& zone = **(after - 1);
       if (cluster.first_completion < zone.last_invoke) return contradict(zone, cluster);
@@ -150,13 +158,15 @@ class Zones {
 
 }  // namespace
 
-std::optional<Decision> Register::decide(std::span<const RegisterOperation> operations, std::span<const Item> items) const {
+std::optional<Decision> Register::decide(std::span<const RegisterOperation> operations,
+                                         std::span<const Item> items) const {
   return Zones(initial_state(*this, operations, items), operations, items).decide();
 }
 
 // A cas links the expected value with the written value. A failed cas only shows that the register
 // did not hold the expected value, and any write can explain that.
-bool Register::touched(const RegisterOperation& operation, std::vector<std::int64_t>& values) const {
+bool Register::touched(const RegisterOperation& operation,
+                       std::vector<std::int64_t>& values) const {
   const RegisterInput& input = operation.input;
   if (input.kind == RegisterInput::Kind::read) {
     values.push_back(operation.output.value);

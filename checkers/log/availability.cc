@@ -20,7 +20,10 @@ namespace {
 class Availability {
  public:
   explicit Availability(const LogCheck& check)
-      : check_(check), bound_(*check.promises.write_bound), waits_(check.history.partitions.size()), acks_1_waits_(waits_) {}
+      : check_(check),
+        bound_(*check.promises.write_bound),
+        waits_(check.history.partitions.size()),
+        acks_1_waits_(waits_) {}
 
   void run() {
     for (const EventRef& event : events_in_order(check_.history)) {
@@ -43,7 +46,8 @@ class Availability {
  private:
   struct Wait {
     OutageTimer timer;
-    std::uint32_t first = no_row;  // The send that started the timer, or that had just been acknowledged when the timer started.
+    // The send that started the timer, or that had just been acknowledged when the timer started.
+    std::uint32_t first = no_row;
     bool reported = false;
   };
 
@@ -73,8 +77,10 @@ class Availability {
           .subject = check_.history.subject(partition),
           .witness = {wait.first, index},
           .sentence = say("{} took no write from {}, {}, to {}, {}, although clients sent writes",
-                          check_.history.partitions[partition], part::Instant{*wait.timer.since()}, part::Operation{wait.first},
-                          part::Instant{check_.history.operations[index].completed}, part::Operation{index})};
+                          check_.history.partitions[partition], part::Instant{*wait.timer.since()},
+                          part::Operation{wait.first},
+                          part::Instant{check_.history.operations[index].completed},
+                          part::Operation{index})};
     });
   }
 

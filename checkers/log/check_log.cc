@@ -31,21 +31,27 @@ LogPromises LogPromises::idempotent() {
   return promises;
 }
 
-bool LogPromises::has_member_epochs(const std::string& group) const { return std::ranges::count(member_epoch_groups, group) > 0; }
+bool LogPromises::has_member_epochs(const std::string& group) const {
+  return std::ranges::count(member_epoch_groups, group) > 0;
+}
 
 std::vector<std::int64_t> required_offsets(const LogHistory& history, const LogPromises& promises) {
   std::vector<std::int64_t> bounds(history.partitions.size(), 0);
   for (const RetentionPolicy& policy : promises.retention) {
     ENSURE(policy.partition.value() < bounds.size());
     std::int64_t& bound = bounds[policy.partition.value()];
-    bound = policy.compact ? std::numeric_limits<std::int64_t>::max() : std::max(bound, policy.log_start);
+    bound = policy.compact ? std::numeric_limits<std::int64_t>::max()
+                           : std::max(bound, policy.log_start);
   }
   return bounds;
 }
 
-Verdict check_run_log(const LogHistory& history, const LogPromises& promises) { return check_run_log(history, promises, all_log_rules); }
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises) {
+  return check_run_log(history, promises, all_log_rules);
+}
 
-Verdict check_run_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules) {
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises,
+                      std::span<const LogRule> rules) {
   const LogModel model = build_log_model(history);
   Verdict verdict;
   verdict.vacuity = measure_vacuity(history, model);

@@ -6,11 +6,15 @@
 // from tests on real processes. It is a pure function of the history, and nearly linear in
 // practice. It builds on these definitions, per partition:
 //   committed   an operation that is ok, or indefinite with a value that an ok poll returned
-//   log         offset -> values, from the polls of any outcome and the sends of committed operations
-//   index       the rank of an offset among those the log knows: holes (control records, lost attempts) do not count
-//   delta       the difference of two indices; a record without an offset takes the first index of its value
-// Each anomaly is defined in docs/checkers/history-format.md; tests/unit/checkers/invariants and tests/unit/checkers/log hold
-// implementations that follow those definitions word by word, and are compared with this one on random histories.
+//   log         offset -> values, from the polls of any outcome and the sends of committed
+//               operations
+//   index       the rank of an offset among those the log knows: holes (control records, lost
+//               attempts) do not count
+//   delta       the difference of two indices; a record without an offset takes the first index of
+//               its value
+// Each anomaly is defined in docs/checkers/history-format.md; tests/unit/checkers/invariants and
+// tests/unit/checkers/log hold implementations that follow those definitions word by word, and are
+// compared with this one on random histories.
 #pragma once
 
 #include <cstdint>
@@ -45,14 +49,18 @@ struct RetentionPolicy {
   /// skips are not checked.
   bool compact = false;
   Duration min_compaction_lag{};  // min.compaction.lag.ms
-  Duration delete_retention{};  // The time for which a tombstone is kept (delete.retention.ms).
+  Duration delete_retention{};    // The time for which a tombstone is kept (delete.retention.ms).
 };
 
 /// Which dependencies between operations are followed in search of cycles.
 enum class Dependencies : std::uint8_t {
   none,
-  reads,  // A send precedes the polls that return its record. G1c (with -process and -realtime) is a failure.
-  writes,  // In addition to `reads`, the offset order creates dependencies between two sends, and from a read of the log end to the next send.
+  /// A send precedes the polls that return its record. G1c (with -process and -realtime) is a
+  /// failure.
+  reads,
+  /// In addition to `reads`, the offset order creates dependencies between two sends, and from a
+  /// read of the log end to the next send.
+  writes,
 };
 
 /// How strictly a log must follow a single order of all operations (linearizability.cc).
@@ -61,8 +69,8 @@ struct LinearizabilityRules {
   /// append. Set this to false if transaction markers, compaction or a retry's unseen second copy
   /// may take offsets. Holes then prove nothing.
   bool fill_holes = true;
-  /// True: a send may have appended its value more than once (retries without idempotence). One copy must take effect before the
-  /// send ends; the others at any time after it began.
+  /// True: a send may have appended its value more than once (retries without idempotence). One
+  /// copy must take effect before the send ends; the others at any time after it began.
   bool duplicates_allowed = false;
   /// True: the records that one send appends to one partition form one batch. A batch is contiguous
   /// and becomes visible at once, so no exact read ends strictly inside it. The verdict is
@@ -82,8 +90,9 @@ struct LogPromises {
   /// `int-nonmonotonic-send` for a producer with several requests in flight and no idempotence,
   /// whose retries reorder records. A broker does not promise to keep what was sent with acks=1 or
   /// acks=0.
-  std::vector<std::string> tolerated{std::string(anomaly::duplicate), std::string(anomaly::int_send_skip),
-                                     std::string(anomaly::lost_acks_1), std::string(anomaly::lost_acks_0)};
+  std::vector<std::string> tolerated{
+      std::string(anomaly::duplicate), std::string(anomaly::int_send_skip),
+      std::string(anomaly::lost_acks_1), std::string(anomaly::lost_acks_0)};
   /// Processes that send with idempotence. Their duplicates are failures even if `duplicate` is
   /// tolerated.
   std::vector<std::int32_t> idempotent_processes{};
@@ -109,16 +118,23 @@ struct LogPromises {
   /// consumer does not go back unless the application seeks.
   bool rewinds_on_abort = false;
 
-  bool key_order = false;  // Whether records with the same key and producer must be stored in the order in which they were sent.
+  /// Whether records with the same key and producer must be stored in the order in which they were
+  /// sent.
+  bool key_order = false;
   /// a consumer that polls gets the next record within this time
   std::optional<Duration> recency_bound{};
   /// a partition that clients write to accepts a write within this time
   std::optional<Duration> write_bound{};
-  std::optional<Duration> produce_p99{};  // The time within which 99% of sends must be acknowledged.
-  std::optional<Duration> ownership_bound{};  // Every partition of a group must have an owner this long after the last change.
-  std::vector<std::string> exactly_once_groups{};  // The groups whose transactions must process each record exactly once.
-  std::vector<std::string> at_least_once_groups{};  // The groups whose polls must return every record below the group's last committed offset.
-  std::vector<std::string> at_most_once_groups{};  // The groups whose polls must not return any record twice.
+  /// The time within which 99% of sends must be acknowledged.
+  std::optional<Duration> produce_p99{};
+  /// Every partition of a group must have an owner this long after the last change.
+  std::optional<Duration> ownership_bound{};
+  /// The groups whose transactions must process each record exactly once.
+  std::vector<std::string> exactly_once_groups{};
+  /// The groups whose polls must return every record below the group's last committed offset.
+  std::vector<std::string> at_least_once_groups{};
+  /// The groups whose polls must not return any record twice.
+  std::vector<std::string> at_most_once_groups{};
   /// The groups in which each member has its own epoch instead of a common generation (KIP-848). A
   /// member keeps its partitions, and may commit offsets for them, while other members have higher
   /// epochs.
@@ -143,7 +159,8 @@ std::vector<std::string> cycles_normal_with_writes();
 
 /// Checks `history` against all rules.
 ///
-/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one partition), or if nothing is
+/// Returns: `unknown`, with the reasons, if it breaks the foundations (a value sent twice to one
+/// partition), or if nothing is
 ///          wrong but some rule could not be decided.
 Verdict check_run_log(const LogHistory& history, const LogPromises& promises = {});
 
@@ -153,6 +170,7 @@ using LogRule = void (*)(const LogCheck& check);
 
 /// Checks `history` against `rules` only. With no rules, it only measures what was tested and the
 /// impact.
-Verdict check_run_log(const LogHistory& history, const LogPromises& promises, std::span<const LogRule> rules);
+Verdict check_run_log(const LogHistory& history, const LogPromises& promises,
+                      std::span<const LogRule> rules);
 
 }  // namespace faultline::checkers

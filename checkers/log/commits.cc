@@ -30,7 +30,9 @@ struct Commit {
 // An attempt to commit an offset. The attempts for one offset are stored in order of invocation.
 struct Attempt {
   std::uint32_t began = 0;
-  std::uint32_t until = 0;  // The latest completion of this attempt and all earlier attempts. With no_event, an attempt may take effect at any later time.
+  // The latest completion of this attempt and all earlier attempts. With no_event, an attempt may
+  // take effect at any later time.
+  std::uint32_t until = 0;
 };
 
 // A group's commits for one partition.
@@ -53,7 +55,8 @@ class Commits {
     for (const EventRef& event : events_in_order(history_)) {
       const LogOperation& operation = history_.operations[event.operation];
       const OperationDetails& details = history_.details_of(operation);
-      if (operation.kind == OperationKind::seek || operation.kind == OperationKind::assign) forget_highest(operation);
+      if (operation.kind == OperationKind::seek || operation.kind == OperationKind::assign)
+        forget_highest(operation);
       if (details.group == 0) continue;
 
       if (operation.kind == OperationKind::commit && operation.outcome == Outcome::ok) {
@@ -62,9 +65,11 @@ class Commits {
         } else {
           begin_commit(event.operation, operation, details);
         }
-      } else if (operation.kind == OperationKind::offset_fetch && operation.outcome == Outcome::ok && !event.completion) {
+      } else if (operation.kind == OperationKind::offset_fetch &&
+                 operation.outcome == Outcome::ok && !event.completion) {
         check_fetch(event.operation, operation, details.group);
-      } else if (operation.outcome == Outcome::ok && event.completion && operation.kind == OperationKind::rebalance) {
+      } else if (operation.outcome == Outcome::ok && event.completion &&
+                 operation.kind == OperationKind::rebalance) {
         end_rebalance(event.operation, operation, details);
       }
     }
@@ -74,12 +79,17 @@ class Commits {
   void collect_attempts() {
     for (const LogOperation& operation : history_.operations) {
       const std::uint32_t group = history_.details_of(operation).group;
-      if (operation.kind != OperationKind::commit || operation.outcome == Outcome::fail || group == 0) continue;
-      const std::uint32_t end = operation.outcome == Outcome::ok ? operation.completion_index : no_event;
+      if (operation.kind != OperationKind::commit || operation.outcome == Outcome::fail ||
+          group == 0)
+        continue;
+      const std::uint32_t end =
+          operation.outcome == Outcome::ok ? operation.completion_index : no_event;
       for (const LogRecord& record : history_.records_of(operation)) {
         check_.step();
-        std::vector<Attempt>& attempts = committed_[{group, record.partition.value()}].attempts[record.offset];
-        attempts.push_back({operation.invoke_index, attempts.empty() ? end : std::max(end, attempts.back().until)});
+        std::vector<Attempt>& attempts =
+            committed_[{group, record.partition.value()}].attempts[record.offset];
+        attempts.push_back({operation.invoke_index,
+                            attempts.empty() ? end : std::max(end, attempts.back().until)});
       }
     }
   }
@@ -89,17 +99,21 @@ class Commits {
   void forget_highest(const LogOperation& moved) {
     for (const LogRecord& record : history_.records_of(moved)) {
       const std::uint32_t partition = record.partition.value();
-      highest_.erase(highest_.lower_bound({partition, 0, std::numeric_limits<std::int32_t>::min()}),
-                     highest_.lower_bound({partition + 1, 0, std::numeric_limits<std::int32_t>::min()}));
+      highest_.erase(
+          highest_.lower_bound({partition, 0, std::numeric_limits<std::int32_t>::min()}),
+          highest_.lower_bound({partition + 1, 0, std::numeric_limits<std::int32_t>::min()}));
     }
   }
 
-  void end_rebalance(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
+  void end_rebalance(std::uint32_t index, const LogOperation& operation,
+                     const OperationDetails& details) {
     const auto raise = [&](Commit& newest) {
       if (details.generation > newest.offset) newest = {details.generation, index};
     };
-    if (!check_.promises.has_member_epochs(history_.groups[details.group])) return raise(newest_[details.group]);
-    for (const LogRecord& record : history_.records_of(operation)) raise(given_[{details.group, record.partition.value()}]);
+    if (!check_.promises.has_member_epochs(history_.groups[details.group]))
+      return raise(newest_[details.group]);
+    for (const LogRecord& record : history_.records_of(operation))
+      raise(given_[{details.group, record.partition.value()}]);
   }
 
   // Checks, in a group with member epochs, that a commit does not come from a partition's former
@@ -115,11 +129,12 @@ class Commits {
       return Finding{
           .subject = history_.subject(record.partition),
           .witness = {given->second.operation, index},
-          .sentence =
-              say("{} committed {} for group {} with member epoch {} in {}, although {} had been given it with epoch {} in {}",
-                  part::Process{process}, history_.partition_name(record.partition), history_.groups[details.group],
-                  details.generation, part::Operation{index}, part::Process{owner}, given->second.offset,
-                  part::Operation{given->second.operation}),
+          .sentence = say("{} committed {} for group {} with member epoch {} in {}, although {} "
+                          "had been given it with epoch {} in {}",
+                          part::Process{process}, history_.partition_name(record.partition),
+                          history_.groups[details.group], details.generation,
+                          part::Operation{index}, part::Process{owner}, given->second.offset,
+                          part::Operation{given->second.operation}),
           .variant = "member-epoch",
           .also_about = {{"group", history_.groups[details.group]}}};
     });
@@ -129,43 +144,54 @@ class Commits {
   // member.
   static bool is_member(const OperationDetails& details) { return details.generation >= 0; }
 
-  void begin_commit(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
+  void begin_commit(std::uint32_t index, const LogOperation& operation,
+                    const OperationDetails& details) {
     if (const auto newest = newest_.find(details.group);
-        is_member(details) && newest != newest_.end() && newest->second.offset > details.generation) {
+        is_member(details) && newest != newest_.end() &&
+        newest->second.offset > details.generation) {
       check_.found.add(anomaly::zombie_commit, [&] {
         return Finding{
             .witness = {newest->second.operation, index},
-            .sentence = say("{} committed offsets for generation {} of group {} in {}, although {} had brought generation {}",
-                            part::Process{operation.process}, details.generation, history_.groups[details.group],
-                            part::Operation{index}, part::Operation{newest->second.operation}, newest->second.offset),
+            .sentence = say("{} committed offsets for generation {} of group {} in {}, although {} "
+                            "had brought generation {}",
+                            part::Process{operation.process}, details.generation,
+                            history_.groups[details.group], part::Operation{index},
+                            part::Operation{newest->second.operation}, newest->second.offset),
             .variant = "generation",
             .also_about = {{"group", history_.groups[details.group]}}};
       });
     }
-    for (const LogRecord& record : history_.records_of(operation)) check_commit(index, record, details);
+    for (const LogRecord& record : history_.records_of(operation))
+      check_commit(index, record, details);
   }
 
   void check_commit(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     if (!is_member(details)) return;
     check_owner(index, record, details);
-    const auto before = highest_.find({record.partition.value(), details.group, details.generation});
+    const auto before =
+        highest_.find({record.partition.value(), details.group, details.generation});
     if (before == highest_.end() || before->second.offset <= record.offset) return;
     check_.found.add(anomaly::commit_went_back, [&] {
       return Finding{
           .subject = history_.subject(record.partition),
           .witness = {before->second.operation, index},
-          .sentence =
-              say("in generation {} of group {}, {} committed offset {} of {}, and then {} offset {}", details.generation,
-                  history_.groups[details.group], part::Operation{before->second.operation}, part::Offset{before->second.offset},
-                  history_.partition_name(record.partition), part::Operation{index}, part::Offset{record.offset}),
+          .sentence = say(
+              "in generation {} of group {}, {} committed offset {} of {}, and then {} offset {}",
+              details.generation, history_.groups[details.group],
+              part::Operation{before->second.operation}, part::Offset{before->second.offset},
+              history_.partition_name(record.partition), part::Operation{index},
+              part::Offset{record.offset}),
           .also_about = {{"group", history_.groups[details.group]}}};
     });
   }
 
-  void end_commit(std::uint32_t index, const LogOperation& operation, const OperationDetails& details) {
+  void end_commit(std::uint32_t index, const LogOperation& operation,
+                  const OperationDetails& details) {
     for (const LogRecord& record : history_.records_of(operation)) {
       Commit& highest =
-          highest_.try_emplace({record.partition.value(), details.group, details.generation}, Commit{record.offset, index})
+          highest_
+              .try_emplace({record.partition.value(), details.group, details.generation},
+                           Commit{record.offset, index})
               .first->second;
       if (record.offset > highest.offset) highest = {record.offset, index};
       stand(committed_[{details.group, record.partition.value()}].standing, record.offset, index);
@@ -173,7 +199,8 @@ class Commits {
   }
 
   // Operations are sorted by invocation, so a later operation has a higher index.
-  void stand(std::map<std::int64_t, std::uint32_t>& standing, std::int64_t offset, std::uint32_t operation) const {
+  void stand(std::map<std::int64_t, std::uint32_t>& standing, std::int64_t offset,
+             std::uint32_t operation) const {
     auto at = standing.lower_bound(offset);
     if (at != standing.end() && at->second >= operation) return;
     if (at != standing.end() && at->first == offset) at = standing.erase(at);
@@ -192,43 +219,54 @@ class Commits {
       const auto entry = committed_.find({group, record.partition.value()});
       if (entry == committed_.end()) continue;
       const auto& [attempts, standing] = entry->second;
-      const auto lost = standing.upper_bound(record.offset);  // Of the commits with higher offsets, this commit began last.
+      // Of the commits with higher offsets, this commit began last.
+      const auto lost = standing.upper_bound(record.offset);
       if (lost == standing.end()) continue;
       const LogOperation& by = history_.operations[lost->second];
-      if (explained_until(attempts, record.offset, fetch) >= std::int64_t{by.invoke_index}) continue;
+      if (explained_until(attempts, record.offset, fetch) >= std::int64_t{by.invoke_index})
+        continue;
       report_lost(index, record, {lost->first, lost->second}, group);
     }
   }
 
   // Returns an event index, or -1 if there is none. Commits that began before that event may have
   // been overwritten by a commit of the offset `found`.
-  static std::int64_t explained_until(const std::map<std::int64_t, std::vector<Attempt>>& attempts, std::int64_t found,
-                                      const LogOperation& fetch) {
+  static std::int64_t explained_until(const std::map<std::int64_t, std::vector<Attempt>>& attempts,
+                                      std::int64_t found, const LogOperation& fetch) {
     const auto entry = attempts.find(found);
     if (entry == attempts.end()) return -1;
-    const auto later = std::partition_point(entry->second.begin(), entry->second.end(),
-                                            [&](const Attempt& each) { return each.began <= fetch.completion_index; });
+    const auto later = std::partition_point(
+        entry->second.begin(), entry->second.end(),
+        [&](const Attempt& each) { return each.began <= fetch.completion_index; });
     return later == entry->second.begin() ? -1 : std::int64_t{std::prev(later)->until};
   }
 
-  void report_lost(std::uint32_t index, const LogRecord& record, const Commit& lost, std::uint32_t group) {
+  void report_lost(std::uint32_t index, const LogRecord& record, const Commit& lost,
+                   std::uint32_t group) {
     check_.found.add(anomaly::lost_commit, [&] {
-      const Sentence found = record.offset == no_offset ? "nothing" : say("offset {}", part::Offset{record.offset});
-      return Finding{.subject = history_.subject(record.partition),
-                     .witness = {lost.operation, index},
-                     .sentence = say("{} found {} committed for {} by group {}, although {} had committed {}",
-                                     part::Operation{index}, found, history_.partition_name(record.partition),
-                                     history_.groups[group], part::Operation{lost.operation}, part::Offset{lost.offset}),
-                     .also_about = {{"group", history_.groups[group]}}};
+      const Sentence found =
+          record.offset == no_offset ? "nothing" : say("offset {}", part::Offset{record.offset});
+      return Finding{
+          .subject = history_.subject(record.partition),
+          .witness = {lost.operation, index},
+          .sentence = say("{} found {} committed for {} by group {}, although {} had committed {}",
+                          part::Operation{index}, found, history_.partition_name(record.partition),
+                          history_.groups[group], part::Operation{lost.operation},
+                          part::Offset{lost.offset}),
+          .also_about = {{"group", history_.groups[group]}}};
     });
   }
 
   const LogCheck& check_;
   const LogHistory& history_;
-  std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;  // The highest commit for each (partition, group, generation).
-  std::map<std::uint32_t, Commit> newest_;  // The newest generation of each group, and the rebalance that started it.
-  std::map<std::pair<std::uint32_t, std::uint32_t>, Commit> given_;  // The newest generation and its rebalance for each (group, partition).
-  std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;  // The commits for each (group, partition).
+  // The highest commit for each (partition, group, generation).
+  std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;
+  // The newest generation of each group, and the rebalance that started it.
+  std::map<std::uint32_t, Commit> newest_;
+  // The newest generation and its rebalance for each (group, partition).
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Commit> given_;
+  // The commits for each (group, partition).
+  std::map<std::pair<std::uint32_t, std::uint32_t>, Committed> committed_;
 };
 
 }  // namespace

@@ -41,19 +41,25 @@ class Contents {
   const std::set<std::string>& left_out() const { return left_out_; }
 
  private:
-  const std::string& name_of(std::uint32_t partition) const { return history_.partitions[partition]; }
+  const std::string& name_of(std::uint32_t partition) const {
+    return history_.partitions[partition];
+  }
 
   // Returns a text such as "value 17 of t-0, acknowledged at offset 5 by op 34 at 1.203000 s".
   Sentence origin(const LogModel::Value& value) const {
     const LogOperation& writer = history_.operations[value.writer];
     const Sentence position =
-        value.offset_row == no_row ? "" : say(" at offset {}", part::Offset{model_.offsets[value.offset_row].offset});
+        value.offset_row == no_row
+            ? ""
+            : say(" at offset {}", part::Offset{model_.offsets[value.offset_row].offset});
     if (writer.outcome == Outcome::ok) {
-      return say("value {} of {}, acknowledged{} by {} at {}", part::Value{value.value}, name_of(value.partition), position,
-                 part::Operation{value.writer}, part::Instant{writer.completed});
+      return say("value {} of {}, acknowledged{} by {} at {}", part::Value{value.value},
+                 name_of(value.partition), position, part::Operation{value.writer},
+                 part::Instant{writer.completed});
     }
-    return say("value {} of {}, sent by {} at {} and known to be{}", part::Value{value.value}, name_of(value.partition),
-               part::Operation{value.writer}, part::Instant{writer.invoked}, position);
+    return say("value {} of {}, sent by {} at {} and known to be{}", part::Value{value.value},
+               name_of(value.partition), part::Operation{value.writer},
+               part::Instant{writer.invoked}, position);
   }
 
   // Returns, for each partition, the row of the value with the highest first index that any ok poll
@@ -66,7 +72,8 @@ class Contents {
       std::uint32_t& best = highest[value.partition];
       if (best == no_row || model_.values[best].first_index < value.first_index) best = row;
     };
-    for (std::uint32_t p = 0; p < highest.size(); ++p) {  // Search backwards, because the result is usually the partition's last value.
+    // Search backwards, because the result is usually the partition's last value.
+    for (std::uint32_t p = 0; p < highest.size(); ++p) {
       for (std::uint32_t at = model_.index_count(p); at-- > 0 && highest[p] == no_row;) {
         const std::uint32_t row = model_.at_index(p, at).value_row;
         if (model_.values[row].first_index == at) consider(row);
@@ -80,13 +87,15 @@ class Contents {
   // reported as both.
   void find_lost_writes() {
     const std::vector<std::uint32_t> highest = highest_reads();
-    const FinalPolls final_polls = promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
+    const FinalPolls final_polls =
+        promises_.final_polls_are_whole ? find_final_polls(history_) : FinalPolls();
     const std::vector<bool> returned_last = returned_to_final_readers();
     const std::vector<std::uint32_t> latest_sends = latest_sends_among(returned_last);
     const std::set<std::int32_t> unsure = processes_with_unanswered_polls();
 
     for (const LogModel::Value& value : model_.values) {
-      if (value.writer == no_row || !model_.committed[value.writer] || no_longer_required(value)) continue;
+      if (value.writer == no_row || !model_.committed[value.writer] || no_longer_required(value))
+        continue;
       const LogOperation& writer = history_.operations[value.writer];
       const std::uint32_t bound = highest[value.partition];
       const std::uint32_t last = model_.overview.partitions[value.partition].final_read;
@@ -101,7 +110,8 @@ class Contents {
         continue;
       }
 
-      if (value.last_index != no_row && bound != no_row && value.last_index <= model_.values[bound].first_index) {
+      if (value.last_index != no_row && bound != no_row &&
+          value.last_index <= model_.values[bound].first_index) {
         report_lost(value, model_.values[bound]);
       } else if (writer.outcome == Outcome::ok && last != no_row) {
         const bool precedes_read = writer.completion_index < history_.operations[last].invoke_index;
@@ -113,7 +123,8 @@ class Contents {
 
     for (std::uint32_t p = 0; p < history_.partitions.size(); ++p) {
       const HistoryOverview::Partition& partition = model_.overview.partitions[p];
-      if (partition.acknowledged && partition.final_read == no_row) unchecked_.push_back(name_of(p));
+      if (partition.acknowledged && partition.final_read == no_row)
+        unchecked_.push_back(name_of(p));
     }
   }
 
@@ -121,7 +132,8 @@ class Contents {
   // partition.
   void check_without_end(const LogModel::Value& value, const FinalPolls& polls) {
     const auto follows = [&](std::uint32_t poll) {
-      return poll != no_row && history_.operations[value.writer].completion_index < history_.operations[poll].invoke_index;
+      return poll != no_row && history_.operations[value.writer].completion_index <
+                                   history_.operations[poll].invoke_index;
     };
     if (!follows(polls.last)) return;
     const std::uint32_t poll = polls.last_of_partition[value.partition];
@@ -134,12 +146,14 @@ class Contents {
 
   // Returns the end of the last period in which a fault affected more targets than the system
   // claims to tolerate.
-  static std::optional<Time> last_excess(const LogHistory& history, const std::vector<FaultClaim>& claims) {
+  static std::optional<Time> last_excess(const LogHistory& history,
+                                         const std::vector<FaultClaim>& claims) {
     std::optional<Time> last;
     for (const FaultClaim& claim : claims) {
       for (const FaultInterval& at : history.faults) {
         if (at.name != claim.fault) continue;
-        std::set<std::string_view> targets;  // The targets that are affected when this fault begins.
+        // The targets that are affected when this fault begins.
+        std::set<std::string_view> targets;
         Time until = Time::max();
         for (const FaultInterval& other : history.faults) {
           if (other.name != claim.fault || other.begin > at.begin || other.end < at.begin) continue;
@@ -153,7 +167,8 @@ class Contents {
   }
 
   std::string_view loss_name(const LogModel::Value& value, std::string_view name) const {
-    const bool excused = excused_until_ && history_.operations[value.writer].invoked <= *excused_until_;
+    const bool excused =
+        excused_until_ && history_.operations[value.writer].invoked <= *excused_until_;
     return excused ? anomaly::lost_beyond_bound : name;
   }
 
@@ -161,14 +176,16 @@ class Contents {
   // either, because it may have been among them.
   bool no_longer_required(const LogModel::Value& value) const {
     const std::int64_t bound = required_from_[value.partition];
-    return bound > 0 && (value.last_index == no_row || model_.at_index(value.partition, value.last_index).offset < bound);
+    return bound > 0 && (value.last_index == no_row ||
+                         model_.at_index(value.partition, value.last_index).offset < bound);
   }
 
   // A read_committed read ends before the first open transaction. Records past that point are only
   // required later.
   bool shows(std::uint32_t read, const LogModel::Value& value) const {
     const LogOperation& final_read = history_.operations[read];
-    return !final_read.read_committed || (value.first_index != no_row && lowest_offset(value) < final_read.end_offset);
+    return !final_read.read_committed ||
+           (value.first_index != no_row && lowest_offset(value) < final_read.end_offset);
   }
 
   std::int64_t lowest_offset(const LogModel::Value& value) const {
@@ -196,8 +213,10 @@ class Contents {
       if (!polls(operation) || operation.outcome != Outcome::ok) continue;
       const RecordRange polled = history_.polled_range(operation);
       for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
-        const std::uint32_t last = model_.overview.partitions[history_.records[r].partition.value()].final_read;
-        if (last != no_row && history_.operations[last].process == operation.process) seen[model_.value_rows[r]] = true;
+        const std::uint32_t last =
+            model_.overview.partitions[history_.records[r].partition.value()].final_read;
+        if (last != no_row && history_.operations[last].process == operation.process)
+          seen[model_.value_rows[r]] = true;
       }
     }
     return seen;
@@ -209,20 +228,24 @@ class Contents {
     for (std::size_t row = 0; row < seen.size(); ++row) {
       const LogModel::Value& value = model_.values[row];
       if (!seen[row] || value.writer == no_row) continue;
-      latest[value.partition] = std::max(latest[value.partition], history_.operations[value.writer].invoke_index);
+      latest[value.partition] =
+          std::max(latest[value.partition], history_.operations[value.writer].invoke_index);
     }
     return latest;
   }
 
   // Returns whether an acknowledged record was missing when the log was read to its end. Either the
   // record's offset was past the end, or the reader did not receive the record.
-  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen, bool is_overtaken) const {
+  bool is_gone(const LogModel::Value& value, std::uint32_t read, bool seen,
+               bool is_overtaken) const {
     const LogOperation& writer = history_.operations[value.writer];
     const LogOperation& final_read = history_.operations[read];
-    if (writer.outcome != Outcome::ok || writer.completion_index > final_read.invoke_index || value.first_index == no_row)
+    if (writer.outcome != Outcome::ok || writer.completion_index > final_read.invoke_index ||
+        value.first_index == no_row)
       return false;
     const bool lies_beyond = lowest_offset(value) >= final_read.end_offset;
-    return final_read.read_committed ? !seen && (!lies_beyond || is_overtaken) : !seen || lies_beyond;
+    return final_read.read_committed ? !seen && (!lies_beyond || is_overtaken)
+                                     : !seen || lies_beyond;
   }
 
   void report_gone(const LogModel::Value& value, std::uint32_t read) {
@@ -230,8 +253,10 @@ class Contents {
     found_.add(loss_name(value, anomaly::lost_write), [&] {
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {value.writer, value.first_ok_read, read},
-                     .sentence = say("{}, and returned by {}, was gone when {} had read that partition to its end at offset {}",
-                                     origin(value), part::Operation{value.first_ok_read}, part::Operation{read},
+                     .sentence = say("{}, and returned by {}, was gone when {} had read that "
+                                     "partition to its end at offset {}",
+                                     origin(value), part::Operation{value.first_ok_read},
+                                     part::Operation{read},
                                      part::Offset{history_.operations[read].end_offset})};
     });
   }
@@ -239,11 +264,12 @@ class Contents {
   void report_lost(const LogModel::Value& value, const LogModel::Value& bound) {
     check_.mark_lost(value);
     found_.add(loss_name(value, anomaly::lost_write), [&] {
-      return Finding{
-          .subject = history_.subject(value.partition),
-          .witness = {value.writer, bound.first_ok_read},
-          .sentence = say("{}, was never returned by any read, although {} read on to offset {} of that partition", origin(value),
-                          part::Operation{bound.first_ok_read}, part::Offset{model_.offsets[bound.offset_row].offset})};
+      return Finding{.subject = history_.subject(value.partition),
+                     .witness = {value.writer, bound.first_ok_read},
+                     .sentence = say("{}, was never returned by any read, although {} read on to "
+                                     "offset {} of that partition",
+                                     origin(value), part::Operation{bound.first_ok_read},
+                                     part::Offset{model_.offsets[bound.offset_row].offset})};
     });
   }
 
@@ -251,12 +277,13 @@ class Contents {
     check_.mark_lost(value);
     found_.add(loss_name(value, anomaly::unseen), [&] {
       const std::int64_t end = history_.operations[last].end_offset;
-      const Sentence where = end == no_offset ? "polled that partition and did not get it"
-                                              : say("found the end of the log at offset {}", part::Offset{end});
+      const Sentence where = end == no_offset
+                                 ? "polled that partition and did not get it"
+                                 : say("found the end of the log at offset {}", part::Offset{end});
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {value.writer, last},
-                     .sentence = say("{}, was never returned by any read; the final read, {}, {}", origin(value),
-                                     part::Operation{last}, where)};
+                     .sentence = say("{}, was never returned by any read; the final read, {}, {}",
+                                     origin(value), part::Operation{last}, where)};
     });
   }
 
@@ -271,10 +298,13 @@ class Contents {
         return Finding{
             .subject = history_.subject(offset.partition),
             .witness = {offset.operation, conflict.operation},
-            .sentence = say("offset {} of {} holds value {} according to {} and value {} according to {}",
-                            part::Offset{offset.offset}, name_of(offset.partition),
-                            part::Value{model_.values[offset.value_row].value}, part::Operation{offset.operation},
-                            part::Value{model_.values[conflict.value_row].value}, part::Operation{conflict.operation})};
+            .sentence =
+                say("offset {} of {} holds value {} according to {} and value {} according to {}",
+                    part::Offset{offset.offset}, name_of(offset.partition),
+                    part::Value{model_.values[offset.value_row].value},
+                    part::Operation{offset.operation},
+                    part::Value{model_.values[conflict.value_row].value},
+                    part::Operation{conflict.operation})};
       });
     }
   }
@@ -282,17 +312,21 @@ class Contents {
   bool must_not_repeat(const LogModel::Value& value) const {
     if (value.writer == no_row) return false;
     const auto& all = promises_.idempotent_processes;
-    return std::find(all.begin(), all.end(), history_.operations[value.writer].process) != all.end();
+    return std::find(all.begin(), all.end(), history_.operations[value.writer].process) !=
+           all.end();
   }
 
   void find_duplicates() {
     std::vector<LogModel::Conflict> elsewhere;
     for (const LogModel::Conflict& conflict : model_.conflicts) {
-      if (model_.values[conflict.value_row].offset_row != conflict.offset_row) elsewhere.push_back(conflict);
+      if (model_.values[conflict.value_row].offset_row != conflict.offset_row)
+        elsewhere.push_back(conflict);
     }
-    std::sort(elsewhere.begin(), elsewhere.end(), [](const LogModel::Conflict& a, const LogModel::Conflict& b) {
-      return a.value_row != b.value_row ? a.value_row < b.value_row : a.offset_row < b.offset_row;
-    });
+    std::sort(elsewhere.begin(), elsewhere.end(),
+              [](const LogModel::Conflict& a, const LogModel::Conflict& b) {
+                return a.value_row != b.value_row ? a.value_row < b.value_row
+                                                  : a.offset_row < b.offset_row;
+              });
 
     std::uint32_t reported = no_row;
     for (const LogModel::Conflict& conflict : elsewhere) {
@@ -302,12 +336,15 @@ class Contents {
       const LogModel::Value& value = model_.values[conflict.value_row];
       const LogModel::Offset& first = model_.offsets[value.offset_row];
       const auto describe_it = [&] {
-        return Finding{.subject = history_.subject(value.partition),
-                       .witness = {first.operation, conflict.operation},
-                       .sentence = say("value {} of {} is at offset {} according to {} and at offset {} according to {}",
-                                       part::Value{value.value}, name_of(value.partition), part::Offset{first.offset},
-                                       part::Operation{first.operation}, part::Offset{model_.offsets[conflict.offset_row].offset},
-                                       part::Operation{conflict.operation})};
+        return Finding{
+            .subject = history_.subject(value.partition),
+            .witness = {first.operation, conflict.operation},
+            .sentence = say(
+                "value {} of {} is at offset {} according to {} and at offset {} according to {}",
+                part::Value{value.value}, name_of(value.partition), part::Offset{first.offset},
+                part::Operation{first.operation},
+                part::Offset{model_.offsets[conflict.offset_row].offset},
+                part::Operation{conflict.operation})};
       };
 
       if (must_not_repeat(value)) {
@@ -331,8 +368,10 @@ class Contents {
         found_.add(anomaly::precommitted_read, [&] {
           return Finding{.subject = history_.subject(value.partition),
                          .witness = {i},
-                         .sentence = say("transaction {} polled value {} from {}, which it had sent itself and not yet committed",
-                                         part::Operation{i}, part::Value{value.value}, name_of(value.partition))};
+                         .sentence = say("transaction {} polled value {} from {}, which it had "
+                                         "sent itself and not yet committed",
+                                         part::Operation{i}, part::Value{value.value},
+                                         name_of(value.partition))};
         });
         break;
       }
@@ -349,24 +388,28 @@ class Contents {
               .subject = history_.subject(value.partition),
               .witness = {value.first_ok_read},
               .sentence = say("{} read value {} from {}, which no operation ever sent there",
-                              part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition)),
+                              part::Operation{value.first_ok_read}, part::Value{value.value},
+                              name_of(value.partition)),
               .variant = "never-sent"};
         });
       } else if (history_.operations[value.writer].outcome == Outcome::fail) {
         found_.add(anomaly::aborted_read, [&] {
-          return Finding{.subject = history_.subject(value.partition),
-                         .witness = {value.writer, value.first_ok_read},
-                         .sentence = say("{} read value {} from {}, but {}, which sent it, had failed for certain",
-                                         part::Operation{value.first_ok_read}, part::Value{value.value}, name_of(value.partition),
-                                         part::Operation{value.writer})};
+          return Finding{
+              .subject = history_.subject(value.partition),
+              .witness = {value.writer, value.first_ok_read},
+              .sentence =
+                  say("{} read value {} from {}, but {}, which sent it, had failed for certain",
+                      part::Operation{value.first_ok_read}, part::Value{value.value},
+                      name_of(value.partition), part::Operation{value.writer})};
         });
       } else {
         found_.add(anomaly::garbage_read, [&] {
           return Finding{
               .subject = history_.subject(value.partition),
               .witness = {value.first_ok_read, value.writer},
-              .sentence = say("{} had read value {} from {} before {} began to send it", part::Operation{value.first_ok_read},
-                              part::Value{value.value}, name_of(value.partition), part::Operation{value.writer}),
+              .sentence = say("{} had read value {} from {} before {} began to send it",
+                              part::Operation{value.first_ok_read}, part::Value{value.value},
+                              name_of(value.partition), part::Operation{value.writer}),
               .variant = "not-sent-yet"};
         });
       }
@@ -390,13 +433,14 @@ void check_contents(const LogCheck& check) {
   Contents contents(check);
   const std::vector<std::string> unchecked = contents.run();
   if (!contents.left_out().empty()) {
-    check.doubts.push_back(
-        fmt::format("no final read polled partition {}, so it is unknown whether its unread records are there",
-                    fmt::join(contents.left_out(), ", ")));
+    check.doubts.push_back(fmt::format(
+        "no final read polled partition {}, so it is unknown whether its unread records are there",
+        fmt::join(contents.left_out(), ", ")));
   }
   if (!check.promises.require_final_reads || unchecked.empty()) return;
   check.doubts.push_back(
-      fmt::format("no final read reached a stated end of {}, so it is unknown whether acknowledged records are left",
+      fmt::format("no final read reached a stated end of {}, so it is unknown whether acknowledged "
+                  "records are left",
                   fmt::join(unchecked, ", ")));
 }
 

@@ -26,7 +26,9 @@ class Deliveries {
   void run(bool at_most_once) {
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
-      if (operation.outcome != Outcome::ok || history_.groups[history_.details_of(operation).group] != group_) continue;
+      if (operation.outcome != Outcome::ok ||
+          history_.groups[history_.details_of(operation).group] != group_)
+        continue;
       if (operation.kind == OperationKind::commit) {
         for (const LogRecord& record : history_.records_of(operation))
           commits_[record.partition.value()].push_back({i, record.offset});
@@ -72,9 +74,10 @@ class Deliveries {
       return Finding{
           .subject = history_.subject(record.partition.value()),
           .witness = {first, again},
-          .sentence = say("group {} was given value {} at offset {} of {} by {}, and again by {}", group_,
-                          part::Value{record.value}, part::Offset{record.offset}, history_.partitions[record.partition.value()],
-                          part::Operation{first}, part::Operation{again}),
+          .sentence = say("group {} was given value {} at offset {} of {} by {}, and again by {}",
+                          group_, part::Value{record.value}, part::Offset{record.offset},
+                          history_.partitions[record.partition.value()], part::Operation{first},
+                          part::Operation{again}),
           .also_about = {{"group", group_}}};
     });
   }
@@ -86,8 +89,10 @@ class Deliveries {
       return Finding{
           .subject = history_.subject(record.partition.value()),
           .witness = {writer == no_row ? commit.operation : writer, commit.operation},
-          .sentence = say("group {} never processed value {} at offset {} of {}, and {} has committed offset {}", group_,
-                          part::Value{record.value}, part::Offset{record.offset}, history_.partitions[record.partition.value()],
+          .sentence = say("group {} never processed value {} at offset {} of {}, and {} has "
+                          "committed offset {}",
+                          group_, part::Value{record.value}, part::Offset{record.offset},
+                          history_.partitions[record.partition.value()],
                           part::Operation{commit.operation}, part::Offset{commit.offset}),
           .also_about = {{"group", group_}}};
     });
@@ -96,7 +101,7 @@ class Deliveries {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::string& group_;
-  std::vector<Sight> first_;  // The group's first poll that returned each value.
+  std::vector<Sight> first_;                 // The group's first poll that returned each value.
   std::vector<std::vector<Sight>> commits_;  // The group's commits for each partition, in order.
 };
 

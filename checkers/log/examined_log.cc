@@ -48,7 +48,8 @@ struct LogContent {
     if (begin == end || operation.outcome != Outcome::ok) return;
     ++polls;
     polled += end - begin;
-    for (std::uint32_t record = begin; record < end; ++record) numbered += history.attributes_of(record).producer >= 0 ? 1 : 0;
+    for (std::uint32_t record = begin; record < end; ++record)
+      numbered += history.attributes_of(record).producer >= 0 ? 1 : 0;
   }
 
   void add_kind(const LogOperation& operation) {
@@ -77,8 +78,10 @@ std::vector<Examined> examined_in(const LogHistory& history, const LogPromises& 
   const auto polled_by = [&](const std::vector<std::string>& groups) {
     std::uint64_t records = 0;
     for (const LogOperation& operation : history.operations) {
-      const bool counts = std::ranges::count(groups, history.groups[history.details_of(operation).group]) > 0;
-      if (counts && operation.outcome == Outcome::ok) records += history.polled_by(operation).size();
+      const bool counts =
+          std::ranges::count(groups, history.groups[history.details_of(operation).group]) > 0;
+      if (counts && operation.outcome == Outcome::ok)
+        records += history.polled_by(operation).size();
     }
     return records;
   };
@@ -90,32 +93,48 @@ std::vector<Examined> examined_in(const LogHistory& history, const LogPromises& 
     expired += policy.log_start > policy.deleted_below ? 1 : 0;
   }
 
-  return {
-      examined({"records acknowledged with acks=all", {lost_write, unseen}}, has.acks_all),
-      examined({"records acknowledged with acks=1", {lost_acks_1}}, has.acks_1),
-      examined({"records sent with acks=0", {lost_acks_0}}, has.acks_0),
-      examined({"records of sends and transactions that failed", {aborted_read}}, has.failed),
-      examined({"records that polls returned", {garbage_read, inconsistent_offsets, duplicate}}, has.polled),
-      examined({"polls that returned records", {nonmonotonic_poll, int_nonmonotonic_poll, poll_skip, int_poll_skip}}, has.polls),
-      examined({"writes acknowledged with acks=all", {nonmonotonic_send, int_nonmonotonic_send, int_send_skip}}, has.writes),
-      examined({"acknowledged records with a key", {key_reordered}}, promises.key_order ? has.keyed : 0),
-      examined({"polled records with a sequence number", {sequence_repeated, zombie_append, sequence_out_of_order, sequence_gap}},
-               has.numbered),
-      examined({"transactions", {precommitted_read, read_beyond_lso}}, has.transactions),
-      examined({"transactions with an unknown outcome", {torn_transaction}}, has.unknown_transactions),
-      examined({"records that were to be processed exactly once", {processed_twice, never_processed}},
-               polled_by(promises.exactly_once_groups)),
-      examined({"records that were to be processed at least once", {lost_by_group}}, polled_by(promises.at_least_once_groups)),
-      examined({"records that were to be processed at most once", {redelivered}}, polled_by(promises.at_most_once_groups)),
-      examined({"assignments of group members", {split_ownership}}, has.assignments),
-      examined({"assignments with a bound on their time", {unowned_partition}}, promises.ownership_bound ? has.assignments : 0),
-      examined({"commits of offsets", {zombie_commit, commit_went_back}}, has.commits),
-      examined({"fetches of committed offsets", {lost_commit}}, has.fetches),
-      examined({"sends with a bound on stalls", {write_stall}}, promises.write_bound ? has.sends : 0),
-      examined({"sends with a bound on their latency", {slow_produce}}, promises.produce_p99 ? has.sends : 0),
-      examined({"polls with a bound on their recency", {stale_read}}, promises.recency_bound ? has.polls : 0),
-      examined({"compacted partitions", {key_lost, tombstone_lost, compacted_early, key_resurrected}}, compacted),
-      examined({"partitions compared with their retention policy", {deleted_early}}, expired)};
+  return {examined({"records acknowledged with acks=all", {lost_write, unseen}}, has.acks_all),
+          examined({"records acknowledged with acks=1", {lost_acks_1}}, has.acks_1),
+          examined({"records sent with acks=0", {lost_acks_0}}, has.acks_0),
+          examined({"records of sends and transactions that failed", {aborted_read}}, has.failed),
+          examined({"records that polls returned", {garbage_read, inconsistent_offsets, duplicate}},
+                   has.polled),
+          examined({"polls that returned records",
+                    {nonmonotonic_poll, int_nonmonotonic_poll, poll_skip, int_poll_skip}},
+                   has.polls),
+          examined({"writes acknowledged with acks=all",
+                    {nonmonotonic_send, int_nonmonotonic_send, int_send_skip}},
+                   has.writes),
+          examined({"acknowledged records with a key", {key_reordered}},
+                   promises.key_order ? has.keyed : 0),
+          examined({"polled records with a sequence number",
+                    {sequence_repeated, zombie_append, sequence_out_of_order, sequence_gap}},
+                   has.numbered),
+          examined({"transactions", {precommitted_read, read_beyond_lso}}, has.transactions),
+          examined({"transactions with an unknown outcome", {torn_transaction}},
+                   has.unknown_transactions),
+          examined({"records that were to be processed exactly once",
+                    {processed_twice, never_processed}},
+                   polled_by(promises.exactly_once_groups)),
+          examined({"records that were to be processed at least once", {lost_by_group}},
+                   polled_by(promises.at_least_once_groups)),
+          examined({"records that were to be processed at most once", {redelivered}},
+                   polled_by(promises.at_most_once_groups)),
+          examined({"assignments of group members", {split_ownership}}, has.assignments),
+          examined({"assignments with a bound on their time", {unowned_partition}},
+                   promises.ownership_bound ? has.assignments : 0),
+          examined({"commits of offsets", {zombie_commit, commit_went_back}}, has.commits),
+          examined({"fetches of committed offsets", {lost_commit}}, has.fetches),
+          examined({"sends with a bound on stalls", {write_stall}},
+                   promises.write_bound ? has.sends : 0),
+          examined({"sends with a bound on their latency", {slow_produce}},
+                   promises.produce_p99 ? has.sends : 0),
+          examined({"polls with a bound on their recency", {stale_read}},
+                   promises.recency_bound ? has.polls : 0),
+          examined({"compacted partitions",
+                    {key_lost, tombstone_lost, compacted_early, key_resurrected}},
+                   compacted),
+          examined({"partitions compared with their retention policy", {deleted_early}}, expired)};
 }
 
 }  // namespace faultline::checkers

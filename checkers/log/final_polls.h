@@ -17,7 +17,8 @@ namespace faultline::checkers {
 /// Indices of ok final polls; no_row where there is none.
 struct FinalPolls {
   std::uint32_t last = no_row;  // The last final poll, with or without an end offset.
-  std::vector<std::uint32_t> last_of_partition{};  // Each partition's last final poll without an end offset.
+  /// Each partition's last final poll without an end offset.
+  std::vector<std::uint32_t> last_of_partition{};
 };
 
 FinalPolls find_final_polls(const LogHistory& history);

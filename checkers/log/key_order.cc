@@ -38,10 +38,12 @@ void find_reordered_keys(const LogCheck& check) {
       const std::int64_t key = history.attributes_of(r).key;
       const std::uint32_t row = model.value_rows[r];
       if (key == RecordAttributes::no_key || model.values[row].first_index == no_row) continue;
-      all.push_back({history.operations[i].process, history.records[r].partition.value(), key, i, row, r});
+      all.push_back(
+          {history.operations[i].process, history.records[r].partition.value(), key, i, row, r});
     }
   }
-  std::sort(all.begin(), all.end(), [](const Sent& a, const Sent& b) { return a.sort_key() < b.sort_key(); });
+  std::sort(all.begin(), all.end(),
+            [](const Sent& a, const Sent& b) { return a.sort_key() < b.sort_key(); });
 
   for (std::size_t i = 1; i < all.size(); ++i) {
     const Sent& before = all[i - 1];
@@ -52,13 +54,14 @@ void find_reordered_keys(const LogCheck& check) {
     if (first.first_index < second.first_index) continue;
 
     check.found.add(anomaly::key_reordered, [&] {
-      return Finding{
-          .subject = history.subject(after.partition),
-          .witness = {before.operation, after.operation},
-          .sentence =
-              say("{} sent value {} in {} and then value {} in {}, with key {}, to {}, where they are in reverse order",
-                  part::Process{after.process}, part::Value{first.value}, part::Operation{before.operation},
-                  part::Value{second.value}, part::Operation{after.operation}, after.key, history.partitions[after.partition])};
+      return Finding{.subject = history.subject(after.partition),
+                     .witness = {before.operation, after.operation},
+                     .sentence = say("{} sent value {} in {} and then value {} in {}, with key {}, "
+                                     "to {}, where they are in reverse order",
+                                     part::Process{after.process}, part::Value{first.value},
+                                     part::Operation{before.operation}, part::Value{second.value},
+                                     part::Operation{after.operation}, after.key,
+                                     history.partitions[after.partition])};
     });
   }
 }

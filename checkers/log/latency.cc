@@ -25,8 +25,10 @@ struct Wait {
 };
 
 std::string text_of(Duration time) {
-  return time == never ? "not acknowledged"
-                       : fmt::format("{} us", std::chrono::duration_cast<std::chrono::microseconds>(time).count());
+  return time == never
+             ? "not acknowledged"
+             : fmt::format("{} us",
+                           std::chrono::duration_cast<std::chrono::microseconds>(time).count());
 }
 
 }  // namespace
@@ -53,8 +55,10 @@ void find_slow_produce(const LogCheck& check) {
     // The slowest send says the most about the cause.
     finding.witness = {waits.back().operation};
     finding.sentence =
-        say("99 of 100 of the {} sends are promised an acknowledgement within {}; they took: {}, the slowest: {}", waits.size(),
-            text_of(*check.promises.produce_p99), text_of(waits[rank].time), text_of(waits.back().time));
+        say("99 of 100 of the {} sends are promised an acknowledgement within {}; they took: {}, "
+            "the slowest: {}",
+            waits.size(), text_of(*check.promises.produce_p99), text_of(waits[rank].time),
+            text_of(waits.back().time));
     return finding;
   });
 }

@@ -6,9 +6,11 @@
 // and append t. So the order is known except for the positions of the reads and of appends that
 // were never seen. Sort by key (append 2o, exact read 2t-1), then by invocation, and sweep with cur
 // = max(cur, invocation). The history is linearizable if and only if cur never passes a completion.
-//   - A poll without an exact end is a lower bound only: having reached t it demands that append t-1 was possible before its
-//     completion. It never moves the sweep: append 0 at [0,1], append 1 at [3,5] and a poll that saw offset 0 at [8,10] are fine.
-//   - Offsets that nothing is known of were taken by indefinite appends that were never seen: the lowest hole by the earliest.
+//   - A poll without an exact end is a lower bound only: having reached t it demands that append
+//     t-1 was possible before its completion. It never moves the sweep: append 0 at [0,1], append 1
+//     at [3,5] and a poll that saw offset 0 at [8,10] are fine.
+//   - Offsets that nothing is known of were taken by indefinite appends that were never seen: the
+//     lowest hole by the earliest.
 // Only data that is out of order gets sorted. The model has the offsets in order, and an exact read
 // is put before the first known offset at or beyond its end. Among the polls that returned a
 // record, only the first to end can be too early.
@@ -66,7 +68,8 @@ class ReadTable {
     const auto before = [](const ExactRead& a, const ExactRead& b) {
       return a.end != b.end ? a.end < b.end : a.operation < b.operation;
     };
-    for (std::size_t s = 0; s + 1 < first_.size(); ++s) {  // Sort each slot, because several ends may have no known offset between them.
+    // Sort each slot, because several ends may have no known offset between them.
+    for (std::size_t s = 0; s + 1 < first_.size(); ++s) {
       const auto begin = reads_.begin() + first_[s];
       const auto end = reads_.begin() + first_[s + 1];
       if (!std::is_sorted(begin, end, before)) std::sort(begin, end, before);
@@ -90,19 +93,22 @@ class ReadTable {
     std::uint32_t index = 0;
     if (count > 0 && end > offset_at(0)) {
       // Without holes the index follows from the offset.
-      const std::uint64_t guess = static_cast<std::uint64_t>(end) - static_cast<std::uint64_t>(offset_at(0));
+      const std::uint64_t guess =
+          static_cast<std::uint64_t>(end) - static_cast<std::uint64_t>(offset_at(0));
       index = guess <= count && offset_at(static_cast<std::uint32_t>(guess) - 1) == end - 1
                   ? static_cast<std::uint32_t>(guess)
                   : static_cast<std::uint32_t>(
-                        std::partition_point(rows, rows + count,
-                                             [&](std::uint32_t row) { return model_.offsets[row].offset < end; }) -
+                        std::partition_point(
+                            rows, rows + count,
+                            [&](std::uint32_t row) { return model_.offsets[row].offset < end; }) -
                         rows);
     }
     return model_.partition_base[partition] + partition + index;
   }
 
   const LogModel& model_;
-  std::vector<std::uint32_t> first_;  // The index of each slot's first read, with one extra entry at the end.
+  // The index of each slot's first read, with one extra entry at the end.
+  std::vector<std::uint32_t> first_;
   std::vector<ExactRead> reads_;
 };
 
@@ -134,20 +140,25 @@ class Sweep {
   // were never seen.
   void find_obstacle() {
     if (model_.overview.count(OperationKind::txn) > 0) {
-      const auto first = std::find_if(history_.operations.begin(), history_.operations.end(),
-                                      [](const LogOperation& operation) { return operation.kind == OperationKind::txn; });
-      obstacle_ = fmt::format("op {} is a transaction: its records are appended at one moment and become visible at another",
-                              first - history_.operations.begin());
+      const auto first = std::find_if(
+          history_.operations.begin(), history_.operations.end(),
+          [](const LogOperation& operation) { return operation.kind == OperationKind::txn; });
+      obstacle_ = fmt::format(
+          "op {} is a transaction: its records are appended at one moment and become visible at "
+          "another",
+          first - history_.operations.begin());
     }
     if (model_.placeless_read != no_row)
-      obstacle_ = fmt::format("op {} read a record without saying its offset", model_.placeless_read);
+      obstacle_ =
+          fmt::format("op {} read a record without saying its offset", model_.placeless_read);
     if (rules_.atomic_batches && rules_.duplicates_allowed && !model_.conflicts.empty())
       obstacle_ = "values are at two offsets, so it is unknown which of them form a batch";
     for (const LogModel::Value& value : model_.values) {
       if (value.offset_row != no_row || value.writer == no_row) continue;
       const LogOperation& writer = history_.operations[value.writer];
       if (writer.outcome == Outcome::ok)
-        obstacle_ = fmt::format("op {} was acknowledged, but its offset is not known", value.writer);
+        obstacle_ =
+            fmt::format("op {} was acknowledged, but its offset is not known", value.writer);
       if (writer.outcome == Outcome::indefinite) fillers_[value.partition].push_back(value.writer);
     }
   }
@@ -159,8 +170,11 @@ class Sweep {
     batch_end_.assign(model_.offsets.size(), 0);
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
-      if (operation.kind != OperationKind::send || operation.record_count < 2 || operation.outcome == Outcome::fail) continue;
-      for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count;) {
+      if (operation.kind != OperationKind::send || operation.record_count < 2 ||
+          operation.outcome == Outcome::fail)
+        continue;
+      for (std::uint32_t r = operation.first_record;
+           r < operation.first_record + operation.record_count;) {
         const std::uint32_t end = end_of_batch(r, operation);
         if (end - r > 1) check_batch(i, r, end);
         r = end;
@@ -198,12 +212,15 @@ class Sweep {
     const std::int64_t last_offset = first.offset + (end - begin) - 1;
     for (std::uint32_t r = begin; r < end; ++r) {
       if (model_.offsets[offset_row_of(r)].offset == first.offset + (r - begin)) continue;
-      return violation(p, {operation}, history_.records[r].value, "does not lie beside the record before it in its batch");
+      return violation(p, {operation}, history_.records[r].value,
+                       "does not lie beside the record before it in its batch");
     }
     batch_end_[offset_row_of(begin)] = last_offset;
   }
 
-  std::uint32_t offset_row_of(std::uint32_t record) const { return model_.values[model_.value_rows[record]].offset_row; }
+  std::uint32_t offset_row_of(std::uint32_t record) const {
+    return model_.values[model_.value_rows[record]].offset_row;
+  }
 
   // For each value that appears at several offsets, finds the row of the copy that must take effect
   // before the send ends.
@@ -216,7 +233,8 @@ class Sweep {
       // If the client was not told which copy was acknowledged, assume the lowest. It can be the
       // earliest, and so it is the weakest constraint.
       if (value.first_index != no_row)
-        main_copy_[row] = model_.by_index[model_.partition_base[value.partition] + value.first_index];
+        main_copy_[row] =
+            model_.by_index[model_.partition_base[value.partition] + value.first_index];
     }
 
     earliest_read_.assign(model_.offsets.size(), no_row);
@@ -224,13 +242,15 @@ class Sweep {
       const LogOperation& operation = history_.operations[i];
       if (operation.outcome != Outcome::ok || !has_values(operation.kind)) continue;
       const bool send = operation.kind == OperationKind::send;
-      for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count; ++r) {
+      for (std::uint32_t r = operation.first_record;
+           r < operation.first_record + operation.record_count; ++r) {
         const std::uint32_t row = model_.offset_rows[r];
         if (row == no_row) continue;
         if (send) {
           main_copy_[model_.value_rows[r]] = row;
         } else if (earliest_read_[row] == no_row ||
-                   operation.completion_index < history_.operations[earliest_read_[row]].completion_index) {
+                   operation.completion_index <
+                       history_.operations[earliest_read_[row]].completion_index) {
           earliest_read_[row] = i;
         }
       }
@@ -241,18 +261,22 @@ class Sweep {
     const LogModel::Offset& offset = model_.offsets[conflict.offset_row];
     const LogModel::Value& value = model_.values[conflict.value_row];
     if (conflict.value_row != offset.value_row) {
-      violation(offset.partition, {offset.operation, conflict.operation}, value.value, "shares its offset with another value");
+      violation(offset.partition, {offset.operation, conflict.operation}, value.value,
+                "shares its offset with another value");
     } else if (!rules_.duplicates_allowed) {
-      violation(offset.partition, {value.writer == no_row ? offset.operation : value.writer, conflict.operation}, value.value,
-                "is at two offsets");
+      violation(offset.partition,
+                {value.writer == no_row ? offset.operation : value.writer, conflict.operation},
+                value.value, "is at two offsets");
     }
   }
 
-  void violation(std::uint32_t partition, std::vector<std::uint32_t> witness, std::int64_t value, std::string_view what) {
+  void violation(std::uint32_t partition, std::vector<std::uint32_t> witness, std::int64_t value,
+                 std::string_view what) {
     found_.add(anomaly::not_linearizable, [&] {
       return Finding{.subject = history_.subject(partition),
                      .witness = std::move(witness),
-                     .sentence = say("value {} of {} {}", part::Value{value}, history_.partitions[partition], what)};
+                     .sentence = say("value {} of {} {}", part::Value{value},
+                                     history_.partitions[partition], what)};
     });
   }
 
@@ -263,7 +287,8 @@ class Sweep {
     if (value.writer == no_row) {
       violation(offset.partition, {offset.operation}, value.value, "was read, but never sent");
     } else if (history_.operations[value.writer].outcome == Outcome::fail) {
-      violation(offset.partition, {value.writer, offset.operation}, value.value, "was read, but its send had failed");
+      violation(offset.partition, {value.writer, offset.operation}, value.value,
+                "was read, but its send had failed");
     } else {
       return value.writer;
     }
@@ -274,20 +299,22 @@ class Sweep {
   std::uint32_t bound_of(const Append& append) const {
     const LogOperation& writer = history_.operations[append.operation];
     if (writer.outcome != Outcome::ok) return no_event;
-    const bool main_copy = main_copy_.empty() || main_copy_[model_.offsets[append.row].value_row] == append.row;
+    const bool main_copy =
+        main_copy_.empty() || main_copy_[model_.offsets[append.row].value_row] == append.row;
     return main_copy ? writer.completion_index : no_event;
   }
 
   // Returns the first poll to complete among those that returned this record, or no_row.
   std::uint32_t first_read_of(const Append& append) const {
     if (append.row == no_row) return no_row;
-    return earliest_read_.empty() ? model_.values[model_.offsets[append.row].value_row].first_ok_read
-                                  : earliest_read_[append.row];
+    return earliest_read_.empty()
+               ? model_.values[model_.offsets[append.row].value_row].first_ok_read
+               : earliest_read_[append.row];
   }
 
   // The progress of the linearization of the current partition.
   struct Progress {
-    std::uint32_t now = 0;  // No remaining operation can take effect before this event.
+    std::uint32_t now = 0;          // No remaining operation can take effect before this event.
     std::uint32_t latest = no_row;  // The operation that began at the event `now`.
     Sentence (*role)(std::int64_t) = nullptr;  // Describes what the operation `latest` did.
     std::int64_t latest_position = 0;
@@ -298,10 +325,15 @@ class Sweep {
     std::uint32_t batch = no_row;
   };
 
-  static Sentence append_at(std::int64_t offset) { return say("an append at offset {}", part::Offset{offset}); }
-  static Sentence read_to(std::int64_t end) { return say("a read that found the end at {}", part::Offset{end}); }
+  static Sentence append_at(std::int64_t offset) {
+    return say("an append at offset {}", part::Offset{offset});
+  }
+  static Sentence read_to(std::int64_t end) {
+    return say("a read that found the end at {}", part::Offset{end});
+  }
 
-  void place(Progress& at, std::uint32_t operation, std::int64_t position, Sentence (*role)(std::int64_t)) const {
+  void place(Progress& at, std::uint32_t operation, std::int64_t position,
+             Sentence (*role)(std::int64_t)) const {
     ++at.steps;
     const std::uint32_t invoke = history_.operations[operation].invoke_index;
     if (at.latest != no_row && invoke < at.now) return;
@@ -318,7 +350,8 @@ class Sweep {
       for (const ExactRead& read : reads.before(p, index)) {
         if (!place_exact_read(p, read, at)) return;
       }
-      if (index < count && !place_append(p, model_.by_index[model_.partition_base[p] + index], at)) return;
+      if (index < count && !place_append(p, model_.by_index[model_.partition_base[p] + index], at))
+        return;
     }
   }
 
@@ -372,8 +405,10 @@ class Sweep {
         found_.add(anomaly::not_linearizable, [&] {
           return Finding{.subject = history_.subject(p),
                          .witness = {operation},
-                         .sentence = say("{} shows that offset {} of {} was taken, but no append is left that can have taken it",
-                                         part::Operation{operation}, part::Offset{at.next_offset}, history_.partitions[p])};
+                         .sentence = say("{} shows that offset {} of {} was taken, but no append "
+                                         "is left that can have taken it",
+                                         part::Operation{operation}, part::Offset{at.next_offset},
+                                         history_.partitions[p])};
         });
         return false;
       }
@@ -386,17 +421,20 @@ class Sweep {
   // verdict.
   bool doubtful(std::uint32_t p) {
     if (!unseen_batch_[p]) return false;
-    obstacle_ = fmt::format("holes of {} may have been taken by batches that no read returned", history_.partitions[p]);
+    obstacle_ = fmt::format("holes of {} may have been taken by batches that no read returned",
+                            history_.partitions[p]);
     return true;
   }
 
   void report_inside(std::uint32_t p, const ExactRead& read, const Progress& at) {
     found_.add(anomaly::not_linearizable, [&] {
-      return Finding{.subject = history_.subject(p),
-                     .witness = {at.batch, read.operation},
-                     .sentence = say("{} found the end of {} at {}, inside the batch that {} appended up to offset {}",
-                                     part::Operation{read.operation}, history_.partitions[p], part::Offset{read.end},
-                                     part::Operation{at.batch}, part::Offset{at.batch_end})};
+      return Finding{
+          .subject = history_.subject(p),
+          .witness = {at.batch, read.operation},
+          .sentence =
+              say("{} found the end of {} at {}, inside the batch that {} appended up to offset {}",
+                  part::Operation{read.operation}, history_.partitions[p], part::Offset{read.end},
+                  part::Operation{at.batch}, part::Offset{at.batch_end})};
     });
   }
 
@@ -407,10 +445,11 @@ class Sweep {
           .subject = history_.subject(p),
           .witness = {at.latest, operation},
           .sentence =
-              say("{}, {} of {}, ended at event {}, yet {}, {}, which comes before it in the log, began only at event {}; "
-                  "the {} steps before it can be placed",
-                  part::Operation{operation}, role, history_.partitions[p], history_.operations[operation].completion_index,
-                  part::Operation{at.latest}, at.role(at.latest_position), at.now, at.steps)};
+              say("{}, {} of {}, ended at event {}, yet {}, {}, which comes before it in the log, "
+                  "began only at event {}; the {} steps before it can be placed",
+                  part::Operation{operation}, role, history_.partitions[p],
+                  history_.operations[operation].completion_index, part::Operation{at.latest},
+                  at.role(at.latest_position), at.now, at.steps)};
     });
   }
 
@@ -418,11 +457,17 @@ class Sweep {
   const LogModel& model_;
   const LinearizabilityRules& rules_;
   FindingList& found_;
-  std::vector<std::vector<std::uint32_t>> fillers_;  // Each partition's indefinite appends that were never seen, in invocation order.
-  std::vector<bool> unseen_batch_;  // For each partition, whether any of its `fillers_` is a batch of several records.
-  std::vector<std::int64_t> batch_end_;  // The end of the batch for each offset row that begins a batch. The vector is empty if batches are not atomic.
-  std::vector<std::uint32_t> main_copy_;  // The main copy for each value row. The vector is empty if no value has two offsets.
-  std::vector<std::uint32_t> earliest_read_;  // The earliest read of each offset row. The vector is empty if no value has two offsets.
+  // Each partition's indefinite appends that were never seen, in invocation order.
+  std::vector<std::vector<std::uint32_t>> fillers_;
+  // For each partition, whether any of its `fillers_` is a batch of several records.
+  std::vector<bool> unseen_batch_;
+  // The end of the batch for each offset row that begins a batch. The vector is empty if batches
+  // are not atomic.
+  std::vector<std::int64_t> batch_end_;
+  // The main copy for each value row. The vector is empty if no value has two offsets.
+  std::vector<std::uint32_t> main_copy_;
+  // The earliest read of each offset row. The vector is empty if no value has two offsets.
+  std::vector<std::uint32_t> earliest_read_;
   std::string obstacle_;  // The reason why no verdict is possible.
 };
 

@@ -3,8 +3,9 @@
 //
 //   wr  an operation polled what another sent
 //   ww  two operations sent neighbours of one partition (by index), the first the earlier
-//   rw  a read that states an exact end precedes the operation that sent the first record at or beyond it. A poll without an end
-//       says only how far it got, not that there was no more, and gives no such edge
+//   rw  a read that states an exact end precedes the operation that sent the first record at or
+//       beyond it. A poll without an end says only how far it got, not that there was no more, and
+//       gives no such edge
 // Only committed operations take part. The search and the names come from the transactions checker:
 // G0, G1c, G-single, G-nonadjacent, G2-item, each with its -process and -realtime form. With
 // Dependencies::reads there are only wr edges, from every polled record. With ww edges, the last
@@ -50,23 +51,28 @@ class Cycles {
 
     std::vector<std::uint32_t> shown(32, 0);
     const std::function<bool()> never;
-    const transactions::CyclesResult result =
-        transactions::find_cycles(operations_, graph, data_nodes,
-                                  {.order = transactions::OrderKind::realtime,
-                                   .wants_cycle =
-                                       [&](transactions::CycleKind kind, transactions::OrderKind order) {
-                                         const int name = std::countr_zero(transactions::cycle_bit(kind, order));
-                                         return shown[static_cast<std::size_t>(name)]++ < check_.promises.findings_per_anomaly;
-                                       },
-                                   .out_of_budget = &never});
+    const transactions::CyclesResult result = transactions::find_cycles(
+        operations_, graph, data_nodes,
+        {.order = transactions::OrderKind::realtime,
+         .wants_cycle =
+             [&](transactions::CycleKind kind, transactions::OrderKind order) {
+               const int name = std::countr_zero(transactions::cycle_bit(kind, order));
+               return shown[static_cast<std::size_t>(name)]++ <
+                      check_.promises.findings_per_anomaly;
+             },
+         .out_of_budget = &never});
 
     for (const transactions::ComponentCycle& cycle : result.cycles) report(cycle);
     if (result.undecided == 0) return "";
-    return fmt::format("{} components of the graph were too large to be searched for every kind of cycle", result.undecided);
+    return fmt::format(
+        "{} components of the graph were too large to be searched for every kind of cycle",
+        result.undecided);
   }
 
  private:
-  std::uint32_t operation_count() const { return static_cast<std::uint32_t>(history_.operations.size()); }
+  std::uint32_t operation_count() const {
+    return static_cast<std::uint32_t>(history_.operations.size());
+  }
 
   bool takes_part(std::uint32_t operation) const {
     return has_values(history_.operations[operation].kind) && model_.committed[operation];
@@ -137,9 +143,12 @@ class Cycles {
   std::uint32_t first_value_from(std::uint32_t partition, std::int64_t offset) const {
     const auto begin = model_.by_index.begin() + model_.partition_base[partition];
     const auto end = begin + model_.index_count(partition);
-    auto row = std::partition_point(begin, end, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
+    auto row = std::partition_point(
+        begin, end, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
     for (; row != end; ++row) {
-      if (const std::uint32_t value_row = model_.offsets[*row].value_row; writer_of(value_row) != no_row) return value_row;
+      if (const std::uint32_t value_row = model_.offsets[*row].value_row;
+          writer_of(value_row) != no_row)
+        return value_row;
     }
     return no_row;
   }
@@ -160,34 +169,43 @@ class Cycles {
       std::vector<EdgeProof> proofs;
       for (std::size_t i = 0; i < length; ++i) {
         const std::uint32_t from = cycle.edges[i].transaction;
-        proofs.push_back(proof(cycle.edges[i].edge, from, cycle.edges[(i + 1) % length].transaction));
+        proofs.push_back(
+            proof(cycle.edges[i].edge, from, cycle.edges[(i + 1) % length].transaction));
         finding.witness.push_back(from);
-        finding.sentence += say("{}{} {}", i == 0 ? "" : "; ", part::Operation{from}, proofs.back().sentence);
+        finding.sentence +=
+            say("{}{} {}", i == 0 ? "" : "; ", part::Operation{from}, proofs.back().sentence);
       }
       finding.sentence += ": a cycle";
-      finding.cycle = list_cycle(
-          length, [&](std::size_t i) { return node_of(cycle.edges[i], proofs[(i + length - 1) % length], proofs[i]); });
+      finding.cycle = list_cycle(length, [&](std::size_t i) {
+        return node_of(cycle.edges[i], proofs[(i + length - 1) % length], proofs[i]);
+      });
       return finding;
     });
   }
 
-  CycleNode node_of(const transactions::CycleEdge& edge, const EdgeProof& entering, const EdgeProof& leaving) const {
+  CycleNode node_of(const transactions::CycleEdge& edge, const EdgeProof& entering,
+                    const EdgeProof& leaving) const {
     const LogOperation& operation = history_.operations[edge.transaction];
-    CycleNode node{.name = fmt::format("op {}", edge.transaction),
-                   .origin = history_.names.process(operation.process),
-                   .entered_at = entering.to,
-                   .left_at = leaving.from,
-                   .dependency = std::string(to_string(static_cast<transactions::Dependency>(edge.edge))),
-                   .because = to_text(say("{} {}", part::Operation{edge.transaction}, leaving.sentence), history_.names)};
+    CycleNode node{
+        .name = fmt::format("op {}", edge.transaction),
+        .origin = history_.names.process(operation.process),
+        .entered_at = entering.to,
+        .left_at = leaving.from,
+        .dependency = std::string(to_string(static_cast<transactions::Dependency>(edge.edge))),
+        .because = to_text(say("{} {}", part::Operation{edge.transaction}, leaving.sentence),
+                           history_.names)};
     const std::span<const LogRecord> records = history_.records_of(operation);
-    list_operations(node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t index) {
-      if (index == records.size())
-        return fmt::format("end({}) -> {}", history_.partition_name(operation.end_partition), operation.end_offset);
-      const std::string_view partition = history_.partition_name(records[index].partition);
-      const std::string value = history_.names.value(records[index].value);
-      return index < history_.sent_by(operation).size() ? fmt::format("send({}, {})", partition, value)
-                                                        : fmt::format("poll({}) -> {}", partition, value);
-    });
+    list_operations(
+        node, records.size() + (operation.end_offset == no_offset ? 0 : 1), [&](std::size_t index) {
+          if (index == records.size())
+            return fmt::format("end({}) -> {}", history_.partition_name(operation.end_partition),
+                               operation.end_offset);
+          const std::string_view partition = history_.partition_name(records[index].partition);
+          const std::string value = history_.names.value(records[index].value);
+          return index < history_.sent_by(operation).size()
+                     ? fmt::format("send({}, {})", partition, value)
+                     : fmt::format("poll({}) -> {}", partition, value);
+        });
     return node;
   }
 
@@ -206,11 +224,14 @@ class Cycles {
       case EdgeKind::ww: return write_proof(from, to);
       case EdgeKind::rw: {
         const LogOperation& read = history_.operations[from];
-        return {say("found the end of {} at {}, before {} wrote there", history_.partition_name(read.end_partition),
-                    part::Offset{read.end_offset}, part::Operation{to}),
-                read.record_count, index_of_send(to, first_value_from(read.end_partition.value(), read.end_offset))};
+        return {say("found the end of {} at {}, before {} wrote there",
+                    history_.partition_name(read.end_partition), part::Offset{read.end_offset},
+                    part::Operation{to}),
+                read.record_count,
+                index_of_send(to, first_value_from(read.end_partition.value(), read.end_offset))};
       }
-      case EdgeKind::process: return {say("had ended when its process began {}", part::Operation{to})};
+      case EdgeKind::process:
+        return {say("had ended when its process began {}", part::Operation{to})};
       case EdgeKind::realtime:
       case EdgeKind::relay: break;
     }
@@ -222,8 +243,8 @@ class Cycles {
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
       const LogModel::Value& value = model_.values[model_.value_rows[r]];
       if (value.writer != from) continue;
-      return {say("sent value {} to {}, which {} read", part::Value{value.value}, history_.partitions[value.partition],
-                  part::Operation{to}),
+      return {say("sent value {} to {}, which {} read", part::Value{value.value},
+                  history_.partitions[value.partition], part::Operation{to}),
               index_of_send(from, model_.value_rows[r]), r - history_.operations[to].first_record};
     }
     return {say("was read by {}", part::Operation{to})};
@@ -234,14 +255,17 @@ class Cycles {
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model_.values[model_.value_rows[r]];
       if (value.offset_row == no_row) continue;
-      for (std::uint32_t at = model_.offsets[value.offset_row].index + 1; at < model_.index_count(value.partition); ++at) {
+      for (std::uint32_t at = model_.offsets[value.offset_row].index + 1;
+           at < model_.index_count(value.partition); ++at) {
         const LogModel::Offset& next = model_.at_index(value.partition, at);
         const std::uint32_t writer = writer_of(next.value_row);
         if (writer == no_row) continue;
         if (writer != to) break;
-        return {say("sent value {} to {} at offset {}, before value {} of {} at offset {}", part::Value{value.value},
-                    history_.partitions[value.partition], part::Offset{model_.offsets[value.offset_row].offset},
-                    part::Value{model_.values[next.value_row].value}, part::Operation{to}, part::Offset{next.offset}),
+        return {say("sent value {} to {} at offset {}, before value {} of {} at offset {}",
+                    part::Value{value.value}, history_.partitions[value.partition],
+                    part::Offset{model_.offsets[value.offset_row].offset},
+                    part::Value{model_.values[next.value_row].value}, part::Operation{to},
+                    part::Offset{next.offset}),
                 r - sent.begin, index_of_send(to, next.value_row)};
       }
     }
@@ -259,16 +283,20 @@ class Cycles {
 
 void find_cycles(const LogCheck& check) {
   if (check.promises.dependencies == Dependencies::none) return;
-  // Where no operation both sends and polls, a cycle of reads and real time needs a poll that ended before its record was sent.
-  const bool reads_can_cycle = check.model.overview.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
+  // Where no operation both sends and polls, a cycle of reads and real time needs a poll that ended
+  // before its record was sent.
+  const bool reads_can_cycle =
+      check.model.overview.count(OperationKind::txn) != 0 || !check.model.unexplained_reads.empty();
   if (check.promises.dependencies == Dependencies::reads && !reads_can_cycle) return;
-  if (std::string undecided = Cycles(check).run(); !undecided.empty()) check.doubts.push_back(std::move(undecided));
+  if (std::string undecided = Cycles(check).run(); !undecided.empty())
+    check.doubts.push_back(std::move(undecided));
 }
 
 std::vector<std::string> cycles_normal_with_writes() {
   std::vector<std::string> names;
   for (const transactions::CycleKind kind : transactions::cycle_kinds) {
-    for (const transactions::OrderKind order : transactions::order_kinds) names.push_back(cycle_name(kind, order));
+    for (const transactions::OrderKind order : transactions::order_kinds)
+      names.push_back(cycle_name(kind, order));
   }
   return names;
 }

@@ -34,7 +34,9 @@ struct Dense {
 // a hash index.
 class ValueIndex {
  public:
-  ValueIndex(const std::vector<LogModel::Value>& rows, const std::vector<HistoryOverview::Partition>& partitions) : rows_(rows) {
+  ValueIndex(const std::vector<LogModel::Value>& rows,
+             const std::vector<HistoryOverview::Partition>& partitions)
+      : rows_(rows) {
     Extent all;
     std::uint64_t width = 0;  // The total width if each partition has its own range.
     bool dense = true;
@@ -46,7 +48,8 @@ class ValueIndex {
     std::uint32_t first = 0;
     for (const HistoryOverview::Partition& partition : partitions) {
       const Extent& extent = dense ? partition.sent_values : all;
-      positions_.push_back({extent.low, first, dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
+      positions_.push_back({extent.low, first,
+                            dense || all.dense() ? static_cast<std::uint32_t>(extent.width()) : 0});
       if (dense) first += positions_.back().width;
     }
     if (!dense) width = all.dense() ? all.width() : 0;
@@ -61,7 +64,9 @@ class ValueIndex {
     }
     if (!any_hashed_) return no_row;
     return hashed_.find(FlatIndex::hash(partition, static_cast<std::uint64_t>(value)),
-                        [&](std::uint32_t at) { return rows_[at].value == value && rows_[at].partition == partition; });
+                        [&](std::uint32_t at) {
+                          return rows_[at].value == value && rows_[at].partition == partition;
+                        });
   }
 
   // Requires: find() does not know the value of `row`.
@@ -94,16 +99,20 @@ class ValueIndex {
 // exist from the start.
 class OffsetIndex {
  public:
-  OffsetIndex(std::vector<LogModel::Offset>& rows, const std::vector<HistoryOverview::Partition>& partitions) : rows_(rows) {
+  OffsetIndex(std::vector<LogModel::Offset>& rows,
+              const std::vector<HistoryOverview::Partition>& partitions)
+      : rows_(rows) {
     std::uint64_t size = 0;
     for (const HistoryOverview::Partition& partition : partitions) {
       const std::uint64_t width = partition.offsets.dense() ? partition.offsets.width() : 0;
-      dense_.push_back({partition.offsets.low, static_cast<std::uint32_t>(size), static_cast<std::uint32_t>(width)});
+      dense_.push_back({partition.offsets.low, static_cast<std::uint32_t>(size),
+                        static_cast<std::uint32_t>(width)});
       size += width;
     }
     rows_.reserve(size);
     for (std::uint32_t p = 0; p < dense_.size(); ++p) {
-      for (std::uint32_t i = 0; i < dense_[p].width; ++i) rows_.push_back({.offset = dense_[p].low + i, .partition = p});
+      for (std::uint32_t i = 0; i < dense_[p].width; ++i)
+        rows_.push_back({.offset = dense_[p].low + i, .partition = p});
     }
     dense_rows_ = static_cast<std::uint32_t>(size);
   }
@@ -117,15 +126,19 @@ class OffsetIndex {
   // order.
   template <class Begin, class Visit>
   void in_order(Begin begin, Visit visit) const {
-    const auto before = [&](std::uint32_t a, std::uint32_t b) { return rows_[a].offset < rows_[b].offset; };
+    const auto before = [&](std::uint32_t a, std::uint32_t b) {
+      return rows_[a].offset < rows_[b].offset;
+    };
     std::vector<std::vector<std::uint32_t>> scattered(dense_.size());
-    for (auto row = dense_rows_; row < rows_.size(); ++row) scattered[rows_[row].partition].push_back(row);
+    for (auto row = dense_rows_; row < rows_.size(); ++row)
+      scattered[rows_[row].partition].push_back(row);
     for (std::uint32_t p = 0; p < dense_.size(); ++p) {
       begin();
       const std::uint32_t end = dense_[p].first + dense_[p].width;
       std::sort(scattered[p].begin(), scattered[p].end(), before);
       auto outside = scattered[p].begin();
-      for (; outside != scattered[p].end() && rows_[*outside].offset < dense_[p].low; ++outside) visit(*outside);
+      for (; outside != scattered[p].end() && rows_[*outside].offset < dense_[p].low; ++outside)
+        visit(*outside);
       for (std::uint32_t row = dense_[p].first; row < end; ++row) {
         if (rows_[row].value_row != no_row) visit(row);
       }
@@ -136,8 +149,9 @@ class OffsetIndex {
  private:
   std::uint32_t scattered_row_of(std::uint32_t partition, std::int64_t offset) {
     const std::uint64_t hash = FlatIndex::hash(partition, static_cast<std::uint64_t>(offset));
-    std::uint32_t row =
-        hashed_.find(hash, [&](std::uint32_t at) { return rows_[at].offset == offset && rows_[at].partition == partition; });
+    std::uint32_t row = hashed_.find(hash, [&](std::uint32_t at) {
+      return rows_[at].offset == offset && rows_[at].partition == partition;
+    });
     if (row != no_row) return row;
     row = static_cast<std::uint32_t>(rows_.size());
     rows_.push_back({.offset = offset, .partition = partition});
@@ -148,7 +162,8 @@ class OffsetIndex {
   }
 
   std::vector<LogModel::Offset>& rows_;
-  std::vector<Dense> dense_;  // Each partition's range of rows. Offsets outside the range have scattered rows.
+  // Each partition's range of rows. Offsets outside the range have scattered rows.
+  std::vector<Dense> dense_;
   std::uint32_t dense_rows_ = 0;
   FlatIndex hashed_;
 };
@@ -165,7 +180,8 @@ class Builder {
     model_.committed.assign(history.operations.size(), false);
     model_.read_partitions.assign(history.partitions.size(), false);
     std::uint64_t values = 0;
-    for (const HistoryOverview::Partition& partition : model_.overview.partitions) values += partition.sent_values.count;
+    for (const HistoryOverview::Partition& partition : model_.overview.partitions)
+      values += partition.sent_values.count;
     model_.values.reserve(values);
     read_at_.reserve(values);
   }
@@ -198,7 +214,8 @@ class Builder {
   }
 
   // Registers a record at the offset that it reports. `value` is the row of the record's value.
-  void place(std::uint32_t record, std::uint32_t row, std::uint32_t value, std::uint32_t operation) {
+  void place(std::uint32_t record, std::uint32_t row, std::uint32_t value,
+             std::uint32_t operation) {
     model_.offset_rows[record] = row;
     LogModel::Offset& offset = model_.offsets[row];
     if (offset.value_row == no_row) {
@@ -207,7 +224,8 @@ class Builder {
     }
     LogModel::Value& entry = model_.values[value];
     if (entry.offset_row == no_row) entry.offset_row = row;
-    if (entry.offset_row != row || offset.value_row != value) model_.conflicts.push_back({row, value, operation});
+    if (entry.offset_row != row || offset.value_row != value)
+      model_.conflicts.push_back({row, value, operation});
   }
 
   void add_sent(std::uint32_t index, const LogOperation& operation) {
@@ -231,7 +249,8 @@ class Builder {
   void position_sent(std::uint32_t record, std::uint32_t operation) {
     const LogRecord& at = history_.records[record];
     if (at.offset == no_offset) return;
-    place(record, offset_index_.row_of(at.partition.value(), at.offset), model_.value_rows[record], operation);
+    place(record, offset_index_.row_of(at.partition.value(), at.offset), model_.value_rows[record],
+          operation);
   }
 
   // Handles a value that `operation` sends but that already has a row. Either an operation that
@@ -242,13 +261,16 @@ class Builder {
     if (value.first_ok_read == no_row) return;
     note_read_of(row, operation);
     // A poll that begins after this send cannot have ended before the send.
-    if (read_at_[row] < history_.operations[operation].invoke_index) model_.unexplained_reads.push_back(row);
+    if (read_at_[row] < history_.operations[operation].invoke_index)
+      model_.unexplained_reads.push_back(row);
   }
 
   void note_repetition(const LogModel::Value& value, std::uint32_t operation) {
     if (model_.flaw) return;
-    model_.flaw = fmt::format("value {} of {} was sent by op {} and by op {}; values must be unique in a partition",
-                              history_.names.value(value.value), history_.partitions[value.partition], value.writer, operation);
+    model_.flaw = fmt::format(
+        "value {} of {} was sent by op {} and by op {}; values must be unique in a partition",
+        history_.names.value(value.value), history_.partitions[value.partition], value.writer,
+        operation);
   }
 
   // Records that an ok poll returned a value that `writer` sent.
@@ -283,7 +305,8 @@ class Builder {
     if (record.offset != no_offset) {
       row = offset_index_.row_of(partition, record.offset);
       const std::uint32_t known = model_.offsets[row].value_row;
-      if (known != no_row && model_.values[known].value == record.value && model_.values[known].offset_row == row) {
+      if (known != no_row && model_.values[known].value == record.value &&
+          model_.values[known].offset_row == row) {
         model_.offset_rows[r] = row;
         model_.value_rows[r] = known;
         return known;
@@ -308,7 +331,8 @@ class Builder {
   void collect_unsent() {
     for (const std::uint32_t row : polled_first_) {
       const LogModel::Value& value = model_.values[row];
-      if (value.writer == no_row && value.first_ok_read != no_row) model_.unexplained_reads.push_back(row);
+      if (value.writer == no_row && value.first_ok_read != no_row)
+        model_.unexplained_reads.push_back(row);
     }
     sort_and_unite(model_.unexplained_reads);
   }
@@ -333,10 +357,13 @@ class Builder {
 
   void rank_offsets() {
     model_.by_index.reserve(model_.offsets.size());
-    const auto begin = [&] { model_.partition_base.push_back(static_cast<std::uint32_t>(model_.by_index.size())); };
+    const auto begin = [&] {
+      model_.partition_base.push_back(static_cast<std::uint32_t>(model_.by_index.size()));
+    };
     offset_index_.in_order(begin, [&](std::uint32_t row) {
       LogModel::Offset& offset = model_.offsets[row];
-      offset.index = static_cast<std::uint32_t>(model_.by_index.size()) - model_.partition_base.back();
+      offset.index =
+          static_cast<std::uint32_t>(model_.by_index.size()) - model_.partition_base.back();
       model_.by_index.push_back(row);
       LogModel::Value& value = model_.values[offset.value_row];
       if (value.offset_row == row) value.first_index = value.last_index = offset.index;
@@ -364,7 +391,8 @@ class Builder {
   ValueIndex value_index_;
   OffsetIndex offset_index_;
   std::vector<std::uint32_t> read_at_;  // The completion event of each value's first_ok_read.
-  std::vector<std::uint32_t> polled_first_;  // The rows of values that were polled before this pass reached any send of them.
+  // The rows of values that were polled before this pass reached any send of them.
+  std::vector<std::uint32_t> polled_first_;
   std::vector<std::uint32_t> late_;  // The indefinite sends that are committed.
 };
 

@@ -26,17 +26,21 @@ struct LogModel {
     std::int64_t value = 0;
     std::uint32_t partition = 0;
     std::uint32_t writer = no_row;  // The operation that sent the value.
-    std::uint32_t first_ok_read = no_row;  // The first ok poll to complete among those that returned the value.
-    std::uint32_t offset_row = no_row;  // The row of the first offset at which the value was seen, in operation order.
-    std::uint32_t first_index = no_row;  // The smallest and the largest index among the value's offsets.
+    // The first ok poll to complete among those that returned the value.
+    std::uint32_t first_ok_read = no_row;
+    // The row of the first offset at which the value was seen, in operation order.
+    std::uint32_t offset_row = no_row;
+    // The smallest and the largest index among the value's offsets.
+    std::uint32_t first_index = no_row;
     std::uint32_t last_index = no_row;
   };
   struct Offset {
     std::int64_t offset = 0;
     std::uint32_t partition = 0;
-    std::uint32_t value_row = no_row;  // The first value seen at this offset, or no_row if nothing is known about the offset.
+    // The first value seen at this offset, or no_row if nothing is known about the offset.
+    std::uint32_t value_row = no_row;
     std::uint32_t operation = no_row;  // The operation that reported the value `value_row`.
-    std::uint32_t index = no_row;  // The offset's rank within its partition.
+    std::uint32_t index = no_row;      // The offset's rank within its partition.
   };
   /// A pair (offset, value) whose offset or value already belongs to an earlier pair.
   struct Conflict {
@@ -50,13 +54,17 @@ struct LogModel {
 
   std::vector<Value> values;
   std::vector<Offset> offsets;
-  std::vector<Conflict> conflicts;  // The sorted conflicts, each with the earliest operation that reported its pair.
-  std::vector<std::uint32_t> value_rows;  // The value row of each sent or polled record in the history.
+  /// The sorted conflicts, each with the earliest operation that reported its pair.
+  std::vector<Conflict> conflicts;
+  /// The value row of each sent or polled record in the history.
+  std::vector<std::uint32_t> value_rows;
   /// The offset row of each record, or no_row if the record has no position in the log.
   std::vector<std::uint32_t> offset_rows;
   std::vector<bool> committed;  // Whether each operation is committed.
-  std::vector<std::uint32_t> by_index;  // The rows of the known offsets, sorted by (partition, offset).
-  std::vector<std::uint32_t> partition_base;  // The start of each partition in by_index, with one extra entry at the end.
+  /// The rows of the known offsets, sorted by (partition, offset).
+  std::vector<std::uint32_t> by_index;
+  /// The start of each partition in by_index, with one extra entry at the end.
+  std::vector<std::uint32_t> partition_base;
 
   /// Returns the index of the history's record `record`: the index of its offset, or else the first
   /// index of its value, or else no_row.
@@ -67,14 +75,18 @@ struct LogModel {
   const Offset& at_index(std::uint32_t partition, std::uint32_t index) const {
     return offsets[by_index[partition_base[partition] + index]];
   }
-  std::uint32_t index_count(std::uint32_t partition) const { return partition_base[partition + 1] - partition_base[partition]; }
+  std::uint32_t index_count(std::uint32_t partition) const {
+    return partition_base[partition + 1] - partition_base[partition];
+  }
 
   HistoryOverview overview;
   /// The rows, ascending, of values that an ok poll returned although they were never sent, their
   /// send failed, or they were sent only later.
   std::vector<std::uint32_t> unexplained_reads;
-  std::vector<bool> read_partitions;  // For each partition, whether an ok poll returned any of its records.
-  std::uint64_t acknowledged_read = 0;  // The number of acknowledged values that an ok poll returned.
+  /// For each partition, whether an ok poll returned any of its records.
+  std::vector<bool> read_partitions;
+  /// The number of acknowledged values that an ok poll returned.
+  std::uint64_t acknowledged_read = 0;
 
   /// An ok poll that returned a record without saying its offset, if there is one.
   std::uint32_t placeless_read = no_row;

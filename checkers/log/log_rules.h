@@ -28,7 +28,8 @@ struct LogCheck {
   /// Counts the steps of the rules that claim to be nearly linear, so that tests can check that
   /// claim.
   std::uint64_t* steps = nullptr;
-  std::vector<bool>* lost = nullptr;  // For each value of the model, whether a rule has found the value to be lost.
+  /// For each value of the model, whether a rule has found the value to be lost.
+  std::vector<bool>* lost = nullptr;
 
   void step() const {
     if (steps != nullptr) ++*steps;
@@ -59,7 +60,8 @@ void find_compaction_errors(const LogCheck& check);
 void find_cycles(const LogCheck& check);
 void check_linearizability(const LogCheck& check);
 
-/// Counts the records that are gone, and reports those that had no promise: lost-acks-1, lost-acks-0.
+/// Counts the records that are gone, and reports those that had no promise: lost-acks-1,
+/// lost-acks-0.
 /// Requires: the rules have run, and `check.lost` has what they found.
 Impact count_impact(const LogCheck& check);
 /// Reports lost-by-group and redelivered. Returns: the records that the groups skipped.

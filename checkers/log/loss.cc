@@ -52,16 +52,21 @@ class LossCount {
   struct Ending {
     bool compacted = false;
     std::uint32_t pass_from = 0;  // The first operation of the pass.
-    bool unsure = false;  // Whether any poll of the pass has an unknown result.
-    std::uint32_t latest_send = 0;  // The invocation event of the latest send from which the pass returned a record.
-    std::uint32_t pending_since = no_event;  // The first event at which the log was known to extend past the offsets that may be deleted.
+    bool unsure = false;          // Whether any poll of the pass has an unknown result.
+    // The invocation event of the latest send from which the pass returned a record.
+    std::uint32_t latest_send = 0;
+    // The first event at which the log was known to extend past the offsets that may be deleted.
+    std::uint32_t pending_since = no_event;
   };
 
-  std::uint32_t final_read_of(std::uint32_t partition) const { return model_.overview.partitions[partition].final_read; }
+  std::uint32_t final_read_of(std::uint32_t partition) const {
+    return model_.overview.partitions[partition].final_read;
+  }
 
   bool is_of_final_reader(std::uint32_t index, std::uint32_t partition) const {
     const std::uint32_t read = final_read_of(partition);
-    return read != no_row && index <= read && history_.operations[index].process == history_.operations[read].process;
+    return read != no_row && index <= read &&
+           history_.operations[index].process == history_.operations[read].process;
   }
 
   void find_passes() {
@@ -71,13 +76,15 @@ class LossCount {
       if (!history_.sent_by(operation).empty()) last_send_ = operation.invoke_index;
       if (!ok && (operation.kind == OperationKind::poll || operation.kind == OperationKind::txn))
         unanswered_[operation.process].push_back(i);
-      const bool positions = operation.kind == OperationKind::assign || operation.kind == OperationKind::seek;
+      const bool positions =
+          operation.kind == OperationKind::assign || operation.kind == OperationKind::seek;
       if (!ok || !(positions || has_values(operation.kind))) continue;
       for (const LogRecord& record : history_.records_of(operation)) {
         const std::uint32_t p = record.partition.value();
         if (positions && record.offset == 0 && is_of_final_reader(i, p)) endings_[p].pass_from = i;
         if (!positions && record.offset >= check_.required_from[p])
-          endings_[p].pending_since = std::min(endings_[p].pending_since, operation.completion_index);
+          endings_[p].pending_since =
+              std::min(endings_[p].pending_since, operation.completion_index);
       }
     }
   }
@@ -85,7 +92,8 @@ class LossCount {
   void follow_passes() {
     for (std::uint32_t p = 0; p < endings_.size(); ++p) {
       if (final_read_of(p) == no_row) continue;
-      const std::vector<std::uint32_t>& polls = unanswered_[history_.operations[final_read_of(p)].process];
+      const std::vector<std::uint32_t>& polls =
+          unanswered_[history_.operations[final_read_of(p)].process];
       const auto first = std::ranges::lower_bound(polls, endings_[p].pass_from);
       endings_[p].unsure = first != polls.end() && *first < final_read_of(p);
     }
@@ -96,7 +104,8 @@ class LossCount {
         returned_[model_.value_rows[r]] = true;
         const std::uint32_t writer = model_.values[model_.value_rows[r]].writer;
         if (writer == no_row) continue;
-        endings_[p].latest_send = std::max(endings_[p].latest_send, history_.operations[writer].invoke_index);
+        endings_[p].latest_send =
+            std::max(endings_[p].latest_send, history_.operations[writer].invoke_index);
       }
     }
   }
@@ -126,10 +135,13 @@ class LossCount {
   std::uint32_t missed_by(const LogOperation& send, std::uint32_t record) const {
     const LogModel::Value& value = model_.values[model_.value_rows[record]];
     const Ending& ending = endings_[value.partition];
-    const std::int64_t offset =
-        value.last_index == no_row ? history_.records[record].offset : model_.at_index(value.partition, value.last_index).offset;
+    const std::int64_t offset = value.last_index == no_row
+                                    ? history_.records[record].offset
+                                    : model_.at_index(value.partition, value.last_index).offset;
     const std::int64_t required_from = check_.required_from[value.partition];
-    const bool required = required_from == 0 || (offset == no_offset ? send.invoke_index > ending.pending_since : offset >= required_from);
+    const bool required =
+        required_from == 0 ||
+        (offset == no_offset ? send.invoke_index > ending.pending_since : offset >= required_from);
     const bool was_read = value.first_ok_read != no_row;
     std::uint32_t index = final_read_of(value.partition);
     if (index == no_row && !was_read && check_.promises.final_polls_are_whole)
@@ -140,8 +152,10 @@ class LossCount {
     if (read.invoke_index < send.completion_index) return no_row;
     // A record may still be waiting past the end of a read. It may be blocked by an open
     // transaction, or be waiting for the followers while producers are active.
-    const bool may_wait = read.read_committed || (send.unpromised_ok && last_send_ > read.invoke_index);
-    const bool passed = (offset != no_offset && offset < read.end_offset) || ending.latest_send > send.completion_index;
+    const bool may_wait =
+        read.read_committed || (send.unpromised_ok && last_send_ > read.invoke_index);
+    const bool passed = (offset != no_offset && offset < read.end_offset) ||
+                        ending.latest_send > send.completion_index;
     return passed || !may_wait ? index : no_row;
   }
 
@@ -152,9 +166,13 @@ class LossCount {
     if (value.first_ok_read != no_row || value.offset_row != no_row) return no_row;
     const std::int64_t offset = history_.records[record].offset;
     const auto rows =
-        std::span(model_.by_index).subspan(model_.partition_base[value.partition], model_.index_count(value.partition));
-    const auto row = std::ranges::partition_point(rows, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
-    return row != rows.end() && model_.offsets[*row].offset == offset ? model_.offsets[*row].operation : no_row;
+        std::span(model_.by_index)
+            .subspan(model_.partition_base[value.partition], model_.index_count(value.partition));
+    const auto row = std::ranges::partition_point(
+        rows, [&](std::uint32_t at) { return model_.offsets[at].offset < offset; });
+    return row != rows.end() && model_.offsets[*row].offset == offset
+               ? model_.offsets[*row].operation
+               : no_row;
   }
 
   void report(const LogOperation& send, std::uint32_t record, std::uint32_t witness) const {
@@ -162,16 +180,19 @@ class LossCount {
     check_.found.add(acknowledged ? anomaly::lost_acks_1 : anomaly::lost_acks_0, [&] {
       const LogModel::Value& value = model_.values[model_.value_rows[record]];
       const std::int64_t offset = history_.records[record].offset;
-      const Sentence position = offset == no_offset ? "" : say(" at offset {}", part::Offset{offset});
-      const Sentence proof = history_.operations[witness].final_read
-                                 ? say("the final read, {}, did not return it", part::Operation{witness})
-                                 : say("{} shows another value at that offset", part::Operation{witness});
+      const Sentence position =
+          offset == no_offset ? "" : say(" at offset {}", part::Offset{offset});
+      const Sentence proof =
+          history_.operations[witness].final_read
+              ? say("the final read, {}, did not return it", part::Operation{witness})
+              : say("{} shows another value at that offset", part::Operation{witness});
       return Finding{
           .subject = history_.subject(value.partition),
           .witness = {value.writer, witness},
           .sentence = say("value {} of {}, {}{} by {} at {}, is gone: {}", part::Value{value.value},
-                          history_.partitions[value.partition], acknowledged ? "acknowledged with acks=1" : "sent with acks=0",
-                          position, part::Operation{value.writer}, part::Instant{send.completed}, proof)};
+                          history_.partitions[value.partition],
+                          acknowledged ? "acknowledged with acks=1" : "sent with acks=0", position,
+                          part::Operation{value.writer}, part::Instant{send.completed}, proof)};
     });
   }
 
@@ -179,9 +200,11 @@ class LossCount {
   const LogHistory& history_;
   const LogModel& model_;
   std::vector<Ending> endings_;  // The ending of each partition.
-  std::vector<bool> returned_;  // For each value, whether the last pass over its partition returned it.
-  std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;  // Each process's polls that are not ok, in ascending order.
-  FinalPolls final_polls_;  // The final polls that state no end offset.
+  // For each value, whether the last pass over its partition returned it.
+  std::vector<bool> returned_;
+  // Each process's polls that are not ok, in ascending order.
+  std::map<std::int32_t, std::vector<std::uint32_t>> unanswered_;
+  FinalPolls final_polls_;       // The final polls that state no end offset.
   std::uint32_t last_send_ = 0;  // The event at which the last send began.
 };
 

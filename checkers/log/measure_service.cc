@@ -1,5 +1,5 @@
-// An operation without a completion belongs to a process that was killed. It says nothing about how long it would have taken, so
-// it does not count.
+// An operation without a completion belongs to a process that was killed. It says nothing about how
+// long it would have taken, so it does not count.
 #include "checkers/log/measure_service.h"
 
 #include <algorithm>
@@ -11,13 +11,18 @@
 namespace faultline::checkers {
 namespace {
 
-// The response to acks=0 proves nothing. A partition also acknowledges the records of a transaction that is aborted afterwards.
-bool was_taken(const LogHistory& history, const LogModel& model, const LogOperation& operation, std::uint32_t record) {
-  if (operation.acks == Acks::none) return model.values[model.value_rows[record]].first_ok_read != no_row;
-  return operation.told() == Outcome::ok || (operation.kind == OperationKind::txn && history.records[record].offset != no_offset);
+// The response to acks=0 proves nothing. A partition also acknowledges the records of a transaction
+// that is aborted afterwards.
+bool was_taken(const LogHistory& history, const LogModel& model, const LogOperation& operation,
+               std::uint32_t record) {
+  if (operation.acks == Acks::none)
+    return model.values[model.value_rows[record]].first_ok_read != no_row;
+  return operation.told() == Outcome::ok ||
+         (operation.kind == OperationKind::txn && history.records[record].offset != no_offset);
 }
 
-std::optional<Duration> measure_write_outage(const LogHistory& history, const LogModel& model, Time work_end) {
+std::optional<Duration> measure_write_outage(const LogHistory& history, const LogModel& model,
+                                             Time work_end) {
   std::vector<OutageTimer> timers(history.partitions.size());
   std::optional<Time> last;  // Producers may finish before the workload ends.
   for (const EventRef& event : events_in_order(history)) {
@@ -62,16 +67,19 @@ Latency end_to_end_latency(const LogHistory& history, const LogModel& model, Tim
 }
 
 std::uint64_t count_duplicated(const LogModel& model) {
-  return static_cast<std::uint64_t>(std::ranges::count_if(model.conflicts, [&](const LogModel::Conflict& conflict) {
-    return model.values[conflict.value_row].offset_row != conflict.offset_row;
-  }));
+  return static_cast<std::uint64_t>(
+      std::ranges::count_if(model.conflicts, [&](const LogModel::Conflict& conflict) {
+        return model.values[conflict.value_row].offset_row != conflict.offset_row;
+      }));
 }
 
 std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) {
-  std::vector<std::uint32_t> sent_as(model.values.size());  // For each value, the number of values that were sent before it.
+  // For each value, the number of values that were sent before it.
+  std::vector<std::uint32_t> sent_as(model.values.size());
   std::uint32_t sent = 0;
   for (const LogOperation& operation : history.operations) {
-    for (auto [record, end] = history.sent_range(operation); record < end; ++record) sent_as[model.value_rows[record]] = sent++;
+    for (auto [record, end] = history.sent_range(operation); record < end; ++record)
+      sent_as[model.value_rows[record]] = sent++;
   }
 
   std::uint64_t reordered = 0;
@@ -92,7 +100,8 @@ std::uint64_t count_reordered(const LogHistory& history, const LogModel& model) 
 // Only committed transactions count, because records that an aborted transaction polled are meant
 // to be polled again. The second copy of a record counts as a duplicate and not as a redelivery.
 void count_deliveries(const LogHistory& history, const LogModel& model, Service& service) {
-  std::vector<std::vector<std::uint32_t>> times(history.groups.size());  // The delivery count for each group and offset.
+  // The delivery count for each group and offset.
+  std::vector<std::vector<std::uint32_t>> times(history.groups.size());
   for (const LogOperation& operation : history.operations) {
     const std::uint32_t group = history.details_of(operation).group;
     if (group == 0 || operation.outcome != Outcome::ok || operation.final_read) continue;

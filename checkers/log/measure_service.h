@@ -14,7 +14,8 @@ Service measure_service(const LogHistory& history, Time work_end);
 
 /// Measures only Service::read_outage. Returns nothing if no consumer was assigned a partition or
 /// subscribed to one.
-std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model, Time work_end);
+std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model,
+                                            Time work_end);
 
 /// Returns the time when the client of a poll or a transaction received the records. A transaction
 /// polls first and then processes the records.

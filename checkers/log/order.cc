@@ -8,8 +8,8 @@
 // meaningless: a seek, a rebalance, an assignment that drops the partition or gives it an offset,
 // or a poll that returned records but did not succeed.
 //
-// An indefinite operation that is committed must continue the position and be in order itself. It leaves no position: it may have
-// taken effect after later operations of its process.
+// An indefinite operation that is committed must continue the position and be in order itself. It
+// leaves no position: it may have taken effect after later operations of its process.
 //
 // Processes share nothing, so the events need not be visited in their global order. One pass visits
 // each operation after those operations of its process that had ended when it began.
@@ -33,7 +33,7 @@ struct Position {
 
 // The progress of either the sends or the polls of one process in one partition.
 struct Walk {
-  Position position{};  // The position after the process's completed operations.
+  Position position{};     // The position after the process's completed operations.
   Position last_walked{};  // The last record of the operation that began last.
 };
 
@@ -42,7 +42,8 @@ struct Track {
   std::uint32_t partition = 0;
   Walk sent{};
   Walk polled{};
-  std::uint32_t forgotten_at = 0;  // The positions of polls that began before this event are invalid.
+  // The positions of polls that began before this event are invalid.
+  std::uint32_t forgotten_at = 0;
   std::uint32_t kept_at = 0;  // The event index of the last assignment that kept the partition.
 };
 
@@ -58,8 +59,11 @@ struct UnderWay {
 
 struct Process {
   std::int32_t id = 0;
-  std::uint32_t forgotten_at = 0;  // Like Track::forgotten_at, but applies to all tracks of the process.
-  std::uint32_t assigned_at = 0;  // The event of the last assignment. It invalidates earlier positions in the tracks that the assignment did not keep.
+  // Like Track::forgotten_at, but applies to all tracks of the process.
+  std::uint32_t forgotten_at = 0;
+  // The event of the last assignment. It invalidates earlier positions in the tracks that the
+  // assignment did not keep.
+  std::uint32_t assigned_at = 0;
   std::uint32_t latest_track = no_row;
   std::vector<UnderWay> under_way{};  // A heap of the operations in progress.
 };
@@ -67,7 +71,8 @@ struct Process {
 // Finds processes by id. Uses a table if the ids are dense, and otherwise a hash index.
 class ProcessTable {
  public:
-  explicit ProcessTable(const Extent& ids) : ids_(ids), table_(ids.dense() ? ids.width() : 0, no_row) {}
+  explicit ProcessTable(const Extent& ids)
+      : ids_(ids), table_(ids.dense() ? ids.width() : 0, no_row) {}
 
   std::uint32_t row_of(std::int32_t id) {
     if (!table_.empty()) {
@@ -75,7 +80,8 @@ class ProcessTable {
       if (row == no_row) row = add(id);
       return row;
     }
-    const std::uint32_t row = hashed_.find(hash(id), [&](std::uint32_t at) { return rows_[at].id == id; });
+    const std::uint32_t row =
+        hashed_.find(hash(id), [&](std::uint32_t at) { return rows_[at].id == id; });
     if (row != no_row) return row;
     hashed_.insert(hash(id), add(id), [&](std::uint32_t at) { return hash(rows_[at].id); });
     return static_cast<std::uint32_t>(rows_.size() - 1);
@@ -84,7 +90,9 @@ class ProcessTable {
   Process& operator[](std::uint32_t row) { return rows_[row]; }
 
  private:
-  static std::uint64_t hash(std::int32_t id) { return FlatIndex::hash(0, static_cast<std::uint32_t>(id)); }
+  static std::uint64_t hash(std::int32_t id) {
+    return FlatIndex::hash(0, static_cast<std::uint32_t>(id));
+  }
 
   std::uint32_t add(std::int32_t id) {
     rows_.push_back({.id = id});
@@ -108,8 +116,9 @@ class OrderCheck {
     for (std::uint32_t p = 0; p < check.required_from.size(); ++p) {
       const auto begin = model_.by_index.begin() + model_.partition_base[p];
       const auto end = model_.by_index.begin() + model_.partition_base[p + 1];
-      const auto first =
-          std::partition_point(begin, end, [&](std::uint32_t row) { return model_.offsets[row].offset < check.required_from[p]; });
+      const auto first = std::partition_point(begin, end, [&](std::uint32_t row) {
+        return model_.offsets[row].offset < check.required_from[p];
+      });
       first_required_index_.push_back(static_cast<std::uint32_t>(first - begin));
     }
   }
@@ -136,12 +145,15 @@ class OrderCheck {
     std::uint32_t& row = processes_[process_row].latest_track;
     if (row != no_row && tracks_[row].partition == partition) return row;
     const std::uint64_t hash = FlatIndex::hash(process_row, partition);
-    row = index_.find(
-        hash, [&](std::uint32_t at) { return tracks_[at].partition == partition && tracks_[at].process_row == process_row; });
+    row = index_.find(hash, [&](std::uint32_t at) {
+      return tracks_[at].partition == partition && tracks_[at].process_row == process_row;
+    });
     if (row == no_row) {
       row = static_cast<std::uint32_t>(tracks_.size());
       tracks_.push_back({.process_row = process_row, .partition = partition});
-      index_.insert(hash, row, [&](std::uint32_t at) { return FlatIndex::hash(tracks_[at].process_row, tracks_[at].partition); });
+      index_.insert(hash, row, [&](std::uint32_t at) {
+        return FlatIndex::hash(tracks_[at].process_row, tracks_[at].partition);
+      });
     }
     return row;
   }
@@ -150,10 +162,12 @@ class OrderCheck {
   // otherwise no_row.
   std::uint32_t begin(std::uint32_t index, std::uint32_t process_row) {
     const LogOperation& operation = history_.operations[index];
-    if (!has_values(operation.kind)) return forget_for(operation, process_row, operation.invoke_index), no_row;
+    if (!has_values(operation.kind))
+      return forget_for(operation, process_row, operation.invoke_index), no_row;
     const bool ok = operation.outcome == Outcome::ok;
     const bool happened = ok || (promises_.indefinite_in_order && model_.committed[index]);
-    const bool polls = operation.kind != OperationKind::send && !operation.rebalanced && (happened || promises_.rewinds_on_abort);
+    const bool polls = operation.kind != OperationKind::send && !operation.rebalanced &&
+                       (happened || promises_.rewinds_on_abort);
     const std::uint32_t sent = happened ? walk_sends(index, process_row) : no_row;
     const std::uint32_t polled = polls ? walk_polls(index, process_row) : no_row;
     if (!ok || operation.kind == OperationKind::txn) return no_row;
@@ -161,13 +175,14 @@ class OrderCheck {
   }
 
   std::uint32_t walk_sends(std::uint32_t index, std::uint32_t process_row) {
-    return walk(index, process_row, history_.sent_range(history_.operations[index]), &Track::sent,
-                [&](const Track&, const Position& from, const Position& to) { compare_sends(from, to); });
+    return walk(
+        index, process_row, history_.sent_range(history_.operations[index]), &Track::sent,
+        [&](const Track&, const Position& from, const Position& to) { compare_sends(from, to); });
   }
 
   std::uint32_t walk_polls(std::uint32_t index, std::uint32_t process_row) {
-    return walk(index, process_row, history_.polled_range(history_.operations[index]), &Track::polled,
-                [&](const Track& at, const Position& from, const Position& to) {
+    return walk(index, process_row, history_.polled_range(history_.operations[index]),
+                &Track::polled, [&](const Track& at, const Position& from, const Position& to) {
                   if (from.operation == index || usable(from, at)) compare_polls(from, to);
                 });
   }
@@ -179,11 +194,15 @@ class OrderCheck {
       whole.forgotten_at = std::max(whole.forgotten_at, operation.invoke_index);
     }
     const auto side = operation.kind == OperationKind::send ? &Track::sent : &Track::polled;
-    if (ended.only_track != no_row && (tracks_[ended.only_track].*side).last_walked.operation == ended.operation)
-      return remember((tracks_[ended.only_track].*side).last_walked, tracks_[ended.only_track].*side);
-    if (!has_values(operation.kind)) return forget_for(operation, process_row, operation.completion_index);
+    if (ended.only_track != no_row &&
+        (tracks_[ended.only_track].*side).last_walked.operation == ended.operation)
+      return remember((tracks_[ended.only_track].*side).last_walked,
+                      tracks_[ended.only_track].*side);
+    if (!has_values(operation.kind))
+      return forget_for(operation, process_row, operation.completion_index);
     if (operation.outcome != Outcome::ok && promises_.rewinds_on_abort) return;
-    if (operation.outcome != Outcome::ok) return forget(history_.polled_by(operation), process_row, operation.completion_index);
+    if (operation.outcome != Outcome::ok)
+      return forget(history_.polled_by(operation), process_row, operation.completion_index);
     remember(ended.operation, process_row, history_.sent_range(operation), &Track::sent);
     remember(ended.operation, process_row, history_.polled_range(operation), &Track::polled);
   }
@@ -214,11 +233,13 @@ class OrderCheck {
 
   std::uint32_t forgotten_at(const Track& track) {
     const Process& process = processes_[track.process_row];
-    return std::max({track.forgotten_at, process.forgotten_at, track.kept_at < process.assigned_at ? process.assigned_at : 0});
+    return std::max({track.forgotten_at, process.forgotten_at,
+                     track.kept_at < process.assigned_at ? process.assigned_at : 0});
   }
 
   void forget(std::span<const LogRecord> listed, std::uint32_t process_row, std::uint32_t event) {
-    for (const LogRecord& record : listed) tracks_[track_row(process_row, record.partition.value())].forgotten_at = event;
+    for (const LogRecord& record : listed)
+      tracks_[track_row(process_row, record.partition.value())].forgotten_at = event;
   }
 
   bool usable(const Position& position, const Track& at) {
@@ -230,7 +251,8 @@ class OrderCheck {
   // record with its predecessor. A record that directly follows its predecessor is in order under
   // all rules. Returns the track if all records belong to one partition.
   template <class Compare>
-  std::uint32_t walk(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side, Compare compare) {
+  std::uint32_t walk(std::uint32_t index, std::uint32_t process_row, RecordRange range,
+                     Walk Track::* side, Compare compare) {
     std::uint32_t row = no_row;
     bool only = true;
     Position from;
@@ -256,7 +278,8 @@ class OrderCheck {
   }
 
   // Stores the operation's last record in each partition as the new position.
-  void remember(std::uint32_t index, std::uint32_t process_row, RecordRange range, Walk Track::* side) {
+  void remember(std::uint32_t index, std::uint32_t process_row, RecordRange range,
+                Walk Track::* side) {
     for (std::uint32_t r = range.begin; r < range.end;) {
       const std::uint32_t run = end_of_run(r, range.end);
       if (const std::uint32_t last = last_placed(r, run); last != no_row) {
@@ -268,7 +291,8 @@ class OrderCheck {
   }
 
   static void remember(const Position& last, Walk& way) {
-    if (way.position.record == no_row || way.position.operation <= last.operation) way.position = last;
+    if (way.position.record == no_row || way.position.operation <= last.operation)
+      way.position = last;
   }
 
   // Returns the end of the run of same-partition records that begins at `record`.
@@ -288,44 +312,53 @@ class OrderCheck {
   void compare_polls(const Position& from, const Position& to) {
     const bool internal = from.operation == to.operation;
     if (to.index <= from.index) {
-      report(internal ? anomaly::int_nonmonotonic_poll : anomaly::nonmonotonic_poll, "polled", "goes back", from, to);
+      report(internal ? anomaly::int_nonmonotonic_poll : anomaly::nonmonotonic_poll, "polled",
+             "goes back", from, to);
       return;
     }
     const std::uint32_t partition = history_.records[to.record].partition.value();
     const std::uint32_t skipped = std::max(from.index + 1, first_required_index_[partition]);
     if (skipped < to.index)
-      report_skip(internal ? anomaly::int_poll_skip : anomaly::poll_skip, from, to, model_.at_index(partition, skipped));
+      report_skip(internal ? anomaly::int_poll_skip : anomaly::poll_skip, from, to,
+                  model_.at_index(partition, skipped));
   }
 
   void compare_sends(const Position& from, const Position& to) {
     const bool internal = from.operation == to.operation;
     if (to.index <= from.index) {
-      report(internal ? anomaly::int_nonmonotonic_send : anomaly::nonmonotonic_send, "sent", "lies before it", from, to);
+      report(internal ? anomaly::int_nonmonotonic_send : anomaly::nonmonotonic_send, "sent",
+             "lies before it", from, to);
     } else if (internal && to.index > from.index + 1) {
       report(anomaly::int_send_skip, "sent", "does not follow it directly", from, to);
     }
   }
 
   static std::vector<std::uint32_t> witness_of(const Position& from, const Position& to) {
-    return from.operation == to.operation ? std::vector{to.operation} : std::vector{from.operation, to.operation};
+    return from.operation == to.operation ? std::vector{to.operation}
+                                          : std::vector{from.operation, to.operation};
   }
 
   Sentence position_text(std::uint32_t record) const {
     const LogRecord& at = history_.records[record];
-    return at.offset == no_offset ? say("value {}", part::Value{at.value})
-                                  : say("value {} at offset {}", part::Value{at.value}, part::Offset{at.offset});
+    return at.offset == no_offset
+               ? say("value {}", part::Value{at.value})
+               : say("value {} at offset {}", part::Value{at.value}, part::Offset{at.offset});
   }
 
   // Returns a sentence such as "process 2 polled value 8 at offset 9 of t-0 in op 4 and then value
   // 3 at offset 3 in op 6".
   Sentence walk(std::string_view verb, const Position& from, const Position& to) const {
-    const Sentence where = from.operation == to.operation ? "the same op" : Sentence(part::Operation{to.operation});
-    return say("{} {} {} of {} in {} and then {} in {}", part::Process{history_.operations[to.operation].process}, verb,
-               position_text(from.record), history_.partition_name(history_.records[to.record].partition),
+    const Sentence where =
+        from.operation == to.operation ? "the same op" : Sentence(part::Operation{to.operation});
+    return say("{} {} {} of {} in {} and then {} in {}",
+               part::Process{history_.operations[to.operation].process}, verb,
+               position_text(from.record),
+               history_.partition_name(history_.records[to.record].partition),
                part::Operation{from.operation}, position_text(to.record), where);
   }
 
-  void report(std::string_view name, std::string_view verb, std::string_view how, const Position& from, const Position& to) {
+  void report(std::string_view name, std::string_view verb, std::string_view how,
+              const Position& from, const Position& to) {
     found_.add(name, [&] {
       return Finding{.subject = history_.subject(history_.records[to.record].partition),
                      .witness = witness_of(from, to),
@@ -333,15 +366,19 @@ class OrderCheck {
     });
   }
 
-  void report_skip(std::string_view name, const Position& from, const Position& to, const LogModel::Offset& skipped) {
+  void report_skip(std::string_view name, const Position& from, const Position& to,
+                   const LogModel::Offset& skipped) {
     found_.add(name, [&] {
-      Finding finding{.subject = history_.subject(skipped.partition),
-                      .witness = witness_of(from, to),
-                      .sentence = say("{}; it was not given value {} at offset {}, known from {}", walk("polled", from, to),
-                                      part::Value{model_.values[skipped.value_row].value}, part::Offset{skipped.offset},
-                                      part::Operation{skipped.operation}),
-                      .record = skipped.offset};
-      if (std::find(finding.witness.begin(), finding.witness.end(), skipped.operation) == finding.witness.end()) {
+      Finding finding{
+          .subject = history_.subject(skipped.partition),
+          .witness = witness_of(from, to),
+          .sentence =
+              say("{}; it was not given value {} at offset {}, known from {}",
+                  walk("polled", from, to), part::Value{model_.values[skipped.value_row].value},
+                  part::Offset{skipped.offset}, part::Operation{skipped.operation}),
+          .record = skipped.offset};
+      if (std::find(finding.witness.begin(), finding.witness.end(), skipped.operation) ==
+          finding.witness.end()) {
         finding.witness.push_back(skipped.operation);
       }
       return finding;
@@ -352,7 +389,8 @@ class OrderCheck {
   const LogModel& model_;
   const LogPromises& promises_;
   FindingList& found_;
-  std::vector<std::uint32_t> first_required_index_;  // The index of the first required record in each partition.
+  // The index of the first required record in each partition.
+  std::vector<std::uint32_t> first_required_index_;
   ProcessTable processes_;
   std::vector<Track> tracks_;
   FlatIndex index_;  // A hash index over `tracks_`.

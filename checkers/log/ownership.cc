@@ -42,23 +42,29 @@ void find_split_ownership(const LogCheck& check) {
     // without a reported generation, any two claims may be from different generations
     if (details.generation < 0) continue;
     for (const LogRecord& owned : history.records_of(history.operations[i])) {
-      claims.push_back({details.group, details.generation, owned.partition.value(), history.operations[i].process, i});
+      claims.push_back({details.group, details.generation, owned.partition.value(),
+                        history.operations[i].process, i});
     }
   }
-  std::sort(claims.begin(), claims.end(), [](const Claim& a, const Claim& b) { return a.key() < b.key(); });
+  std::sort(claims.begin(), claims.end(),
+            [](const Claim& a, const Claim& b) { return a.key() < b.key(); });
 
   for (auto first = claims.begin(); first != claims.end();) {
-    const auto end = std::find_if(first, claims.end(), [&](const Claim& claim) { return claim.what() != first->what(); });
-    const auto other = std::find_if(first, end, [&](const Claim& claim) { return claim.process != first->process; });
+    const auto end = std::find_if(
+        first, claims.end(), [&](const Claim& claim) { return claim.what() != first->what(); });
+    const auto other = std::find_if(
+        first, end, [&](const Claim& claim) { return claim.process != first->process; });
     if (other != end) {
       check.found.add(anomaly::split_ownership, [&] {
-        return Finding{
-            .subject = history.subject(first->partition),
-            .witness = {first->operation, other->operation},
-            .sentence = say("in generation {} of group {}, {} was given to {} in {} and to {} in {}", first->generation,
-                            history.groups[first->group], history.partitions[first->partition], part::Process{first->process},
-                            part::Operation{first->operation}, part::Process{other->process}, part::Operation{other->operation}),
-            .also_about = {{"group", history.groups[first->group]}}};
+        return Finding{.subject = history.subject(first->partition),
+                       .witness = {first->operation, other->operation},
+                       .sentence = say(
+                           "in generation {} of group {}, {} was given to {} in {} and to {} in {}",
+                           first->generation, history.groups[first->group],
+                           history.partitions[first->partition], part::Process{first->process},
+                           part::Operation{first->operation}, part::Process{other->process},
+                           part::Operation{other->operation}),
+                       .also_about = {{"group", history.groups[first->group]}}};
       });
     }
     first = end;
@@ -115,8 +121,10 @@ class GroupState {
 
   void own(Member& member) {
     if (member.owns || member.brought == no_row) return;
-    const bool left = member.subscribed != no_row && check_.history.operations[member.subscribed].record_count == 0;
-    const std::int32_t generation = check_.history.details_of(check_.history.operations[member.brought]).generation;
+    const bool left = member.subscribed != no_row &&
+                      check_.history.operations[member.subscribed].record_count == 0;
+    const std::int32_t generation =
+        check_.history.details_of(check_.history.operations[member.brought]).generation;
     if (left || (!has_member_epochs_ && generation != newest_)) return;
     member.owns = true;
     owners_.push_back(&member);
@@ -130,7 +138,8 @@ class GroupState {
   }
 
   void change(std::vector<std::int32_t>& counts, std::uint32_t operation, std::int32_t by) {
-    for (const LogRecord& record : check_.history.records_of(check_.history.operations[operation])) {
+    for (const LogRecord& record :
+         check_.history.records_of(check_.history.operations[operation])) {
       check_.step();
       const std::uint32_t partition = record.partition.value();
       counts[partition] += by;
@@ -148,13 +157,14 @@ class GroupState {
   std::vector<Member*> owners_;  // The owners in the newest generation. Some of them may have left.
   std::int32_t newest_ = -1;
   std::vector<std::int32_t> wanted_;  // The number of members that subscribe to each partition.
-  std::vector<std::int32_t> owned_;  // The number of subscribers that were given each partition.
+  std::vector<std::int32_t> owned_;   // The number of subscribers that were given each partition.
   std::set<std::uint32_t> unowned_;
 };
 
 // Returns the times at which a member joined or left, or a fault began or ended. The last element
 // is the end of the history.
-std::vector<Time> changes_of(const LogHistory& history, const std::vector<std::uint32_t>& members_did, Time end) {
+std::vector<Time> changes_of(const LogHistory& history,
+                             const std::vector<std::uint32_t>& members_did, Time end) {
   std::vector<Time> changes;
   for (const std::uint32_t index : members_did) {
     const LogOperation& operation = history.operations[index];
@@ -176,7 +186,8 @@ std::vector<Time> changes_of(const LogHistory& history, const std::vector<std::u
 Time end_of(const LogHistory& history) {
   Time end{};
   for (const LogOperation& operation : history.operations)
-    end = std::max(end, operation.completion_index != no_event ? operation.completed : operation.invoked);
+    end = std::max(
+        end, operation.completion_index != no_event ? operation.completed : operation.invoked);
   return end;
 }
 
@@ -191,12 +202,14 @@ std::vector<std::vector<std::uint32_t>> membership(const LogHistory& history) {
   return groups;
 }
 
-void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::uint32_t> members_did, Time end,
-                 const std::vector<FaultInterval>& faults) {
+void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::uint32_t> members_did,
+                 Time end, const std::vector<FaultInterval>& faults) {
   const LogHistory& history = check.history;
   const Duration bound = *check.promises.ownership_bound;
   const std::vector<Time> changes = changes_of(history, members_did, end);
-  std::erase_if(members_did, [&](std::uint32_t index) { return history.operations[index].outcome != Outcome::ok; });
+  std::erase_if(members_did, [&](std::uint32_t index) {
+    return history.operations[index].outcome != Outcome::ok;
+  });
   std::sort(members_did.begin(), members_did.end(), [&](std::uint32_t a, std::uint32_t b) {
     return history.operations[a].completion_index < history.operations[b].completion_index;
   });
@@ -207,19 +220,22 @@ void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
   Time faulty_until = Time::min();  // The latest end among the faults that have begun.
   for (std::size_t i = 0; i + 1 < changes.size(); ++i) {
     check.step();
-    for (; fault != faults.end() && fault->begin < changes[i + 1]; ++fault) faulty_until = std::max(faulty_until, fault->end);
+    for (; fault != faults.end() && fault->begin < changes[i + 1]; ++fault)
+      faulty_until = std::max(faulty_until, fault->end);
     const Time due = changes[i] + bound;
     if (due >= changes[i + 1] || faulty_until > changes[i]) continue;
 
-    for (; ended != members_did.end() && history.operations[*ended].completed <= due; ++ended) state.end(*ended);
+    for (; ended != members_did.end() && history.operations[*ended].completed <= due; ++ended)
+      state.end(*ended);
     for (const std::uint32_t partition : state.unowned()) {
       check.found.add(anomaly::unowned_partition, [&] {
-        return Finding{
-            .subject = history.subject(partition),
-            .sentence = say("no member of the newest generation of group {} owned {}, though nothing had changed since {}",
-                            history.groups[group], history.partitions[partition], part::Instant{changes[i]}),
-            .seen = Sighting{changes[i], due},
-            .also_about = {{"group", history.groups[group]}}};
+        return Finding{.subject = history.subject(partition),
+                       .sentence = say("no member of the newest generation of group {} owned {}, "
+                                       "though nothing had changed since {}",
+                                       history.groups[group], history.partitions[partition],
+                                       part::Instant{changes[i]}),
+                       .seen = Sighting{changes[i], due},
+                       .also_about = {{"group", history.groups[group]}}};
       });
     }
   }
@@ -230,10 +246,12 @@ void check_group(const LogCheck& check, std::uint32_t group, std::vector<std::ui
 void find_unowned_partitions(const LogCheck& check) {
   if (!check.promises.ownership_bound) return;
   std::vector<FaultInterval> faults = check.history.faults;
-  std::sort(faults.begin(), faults.end(), [](const auto& a, const auto& b) { return a.begin < b.begin; });
+  std::sort(faults.begin(), faults.end(),
+            [](const auto& a, const auto& b) { return a.begin < b.begin; });
   const Time end = end_of(check.history);
   const std::vector<std::vector<std::uint32_t>> groups = membership(check.history);
-  for (std::uint32_t group = 1; group < groups.size(); ++group) check_group(check, group, groups[group], end, faults);
+  for (std::uint32_t group = 1; group < groups.size(); ++group)
+    check_group(check, group, groups[group], end, faults);
 }
 
 }  // namespace faultline::checkers

@@ -24,25 +24,28 @@ class Processing {
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
       if (operation.kind != OperationKind::txn || operation.outcome == Outcome::fail) continue;
-      if (history_.details_of(operation).group == group_ && !was_passed_over(i)) add(i, operation, reach);
+      if (history_.details_of(operation).group == group_ && !was_passed_over(i))
+        add(i, operation, reach);
     }
     for (const By& by : by_) {
       if (by.twice != no_row) report_twice(by);
     }
     for (std::uint32_t p = 0; p < reach.size(); ++p) {
-      for (std::uint32_t at = reach[p].first; at < reach[p].end; ++at) check_left_out(p, at, reach[p]);
+      for (std::uint32_t at = reach[p].first; at < reach[p].end; ++at)
+        check_left_out(p, at, reach[p]);
     }
   }
 
  private:
   struct By {
-    std::uint32_t once = no_row;  // The first committed transaction that processed this value.
+    std::uint32_t once = no_row;   // The first committed transaction that processed this value.
     std::uint32_t twice = no_row;  // A second committed transaction that processed this value.
-    bool perhaps = false;  // Whether an indefinite transaction polled this value.
+    bool perhaps = false;          // Whether an indefinite transaction polled this value.
   };
   struct Reach {
     std::uint32_t first = no_row;  // The lowest index that the group polled.
-    std::uint32_t end = 0;  // The index after the highest index that the group has committed as processed.
+    // The index after the highest index that the group has committed as processed.
+    std::uint32_t end = 0;
     std::uint32_t last_operation = no_row;
   };
 
@@ -50,11 +53,15 @@ class Processing {
   // data went past one of its records.
   bool was_passed_over(std::uint32_t index) const {
     if (check_.model.committed[index]) return false;
-    return std::ranges::any_of(history_.sent_by(history_.operations[index]), [this](const LogRecord& record) {
-      const std::uint32_t read = check_.model.overview.partitions[record.partition.value()].final_read;
-      if (read == no_row || record.offset < check_.required_from[record.partition.value()]) return false;
-      return history_.operations[read].read_committed && record.offset < history_.operations[read].end_offset;
-    });
+    return std::ranges::any_of(
+        history_.sent_by(history_.operations[index]), [this](const LogRecord& record) {
+          const std::uint32_t read =
+              check_.model.overview.partitions[record.partition.value()].final_read;
+          if (read == no_row || record.offset < check_.required_from[record.partition.value()])
+            return false;
+          return history_.operations[read].read_committed &&
+                 record.offset < history_.operations[read].end_offset;
+        });
   }
 
   void add(std::uint32_t index, const LogOperation& operation, std::vector<Reach>& reach) {
@@ -79,13 +86,16 @@ class Processing {
 
   void report_twice(const By& by) {
     const LogModel::Value& value = check_.model.values[static_cast<std::size_t>(&by - by_.data())];
-    if (value.first_index != value.last_index) return;  // If the log holds several copies of the value, each copy must be processed.
+    // If the log holds several copies of the value, each copy must be processed.
+    if (value.first_index != value.last_index) return;
     check_.found.add(anomaly::processed_twice, [&] {
       return Finding{.subject = history_.subject(value.partition),
                      .witness = {by.once, by.twice},
-                     .sentence = say("value {} of {} was processed for group {} by {} and again by {}, and both were committed",
-                                     part::Value{value.value}, history_.partitions[value.partition], history_.groups[group_],
-                                     part::Operation{by.once}, part::Operation{by.twice}),
+                     .sentence = say("value {} of {} was processed for group {} by {} and again by "
+                                     "{}, and both were committed",
+                                     part::Value{value.value}, history_.partitions[value.partition],
+                                     history_.groups[group_], part::Operation{by.once},
+                                     part::Operation{by.twice}),
                      .also_about = {{"group", history_.groups[group_]}}};
     });
   }
@@ -94,16 +104,19 @@ class Processing {
     const LogModel::Offset& offset = check_.model.at_index(partition, index);
     const LogModel::Value& value = check_.model.values[offset.value_row];
     const By& by = by_[offset.value_row];
-    if (by.once != no_row || by.perhaps || value.first_index != index || offset.offset < check_.required_from[partition]) return;
+    if (by.once != no_row || by.perhaps || value.first_index != index ||
+        offset.offset < check_.required_from[partition])
+      return;
     if (value.writer == no_row || !check_.model.committed[value.writer]) return;
     check_.found.add(anomaly::never_processed, [&] {
-      return Finding{
-          .subject = history_.subject(partition),
-          .witness = {value.writer, reach.last_operation},
-          .sentence = say("no transaction of group {} processed value {} at offset {} of {}, although {} processed later records",
-                          history_.groups[group_], part::Value{value.value}, part::Offset{offset.offset},
-                          history_.partitions[partition], part::Operation{reach.last_operation}),
-          .also_about = {{"group", history_.groups[group_]}}};
+      return Finding{.subject = history_.subject(partition),
+                     .witness = {value.writer, reach.last_operation},
+                     .sentence = say("no transaction of group {} processed value {} at offset {} "
+                                     "of {}, although {} processed later records",
+                                     history_.groups[group_], part::Value{value.value},
+                                     part::Offset{offset.offset}, history_.partitions[partition],
+                                     part::Operation{reach.last_operation}),
+                     .also_about = {{"group", history_.groups[group_]}}};
     });
   }
 
@@ -119,7 +132,8 @@ void find_processing_errors(const LogCheck& check) {
   for (const std::string& name : check.promises.exactly_once_groups) {
     const auto& groups = check.history.groups;
     const auto found = std::find(groups.begin() + 1, groups.end(), name);
-    if (found != groups.end()) Processing(check, static_cast<std::uint32_t>(found - groups.begin())).run();
+    if (found != groups.end())
+      Processing(check, static_cast<std::uint32_t>(found - groups.begin())).run();
   }
 }
 

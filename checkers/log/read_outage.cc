@@ -4,7 +4,8 @@
 // Each record waits from its send. Its wait ends
 //   - when the reader gets it;
 //   - if the reader skips it: when the reader has moved past its offset;
-//   - if it is in no log: with its send, or with the next send if the partition was not storing writes in between.
+//   - if it is in no log: with its send, or with the next send if the partition was not storing
+//     writes in between.
 // Overlapping waits are merged, and the result is split at each delivery of any record. The longest
 // piece is the outage.
 #include <algorithm>
@@ -27,14 +28,17 @@ struct SentRecord {
 
 // The progress of one reader in one partition.
 struct Reading {
-  std::vector<Time> deliveries;                       // ascending
-  std::vector<std::pair<std::int64_t, Time>> passed;  // Pairs of an offset and the time when the reader had passed all lower offsets. Both values ascend.
+  std::vector<Time> deliveries;  // ascending
+  // Pairs of an offset and the time when the reader had passed all lower offsets. Both values
+  // ascend.
+  std::vector<std::pair<std::int64_t, Time>> passed;
 
   void pass(std::int64_t offset, Time at) {
     if (passed.empty() || offset > passed.back().first) passed.emplace_back(offset, at);
   }
   Time time_past(std::int64_t offset) const {
-    const auto step = std::ranges::upper_bound(passed, offset, {}, &std::pair<std::int64_t, Time>::first);
+    const auto step =
+        std::ranges::upper_bound(passed, offset, {}, &std::pair<std::int64_t, Time>::first);
     return step == passed.end() ? not_yet : step->second;
   }
 };
@@ -63,7 +67,8 @@ class ReadOutage {
     for (const auto& [id, reader] : readers_) {
       if (reader.subscribed >= work_end_) continue;
       for (const auto& [partition, reading] : reader.partitions)
-        longest = std::max(longest.value_or(Duration{}), longest_in(reader, reading, sent_[partition]));
+        longest =
+            std::max(longest.value_or(Duration{}), longest_in(reader, reading, sent_[partition]));
     }
     return longest;
   }
@@ -95,7 +100,8 @@ class ReadOutage {
     Reader& reader = reader_of(operation);
     if (has_values(operation.kind)) return add_deliveries(reader, operation);
     for (const LogRecord& listed : history_.records_of(operation)) {
-      if (operation.kind == OperationKind::rebalance) reader.joined = std::min(reader.joined, operation.completed);
+      if (operation.kind == OperationKind::rebalance)
+        reader.joined = std::min(reader.joined, operation.completed);
       if (operation.kind == OperationKind::assign || operation.kind == OperationKind::subscribe) {
         reader.subscribed = std::min(reader.subscribed, operation.invoked);
         reader.partitions.try_emplace(listed.partition.value());
@@ -109,7 +115,8 @@ class ReadOutage {
     const Time at = delivery_time(operation);
     for (auto [record, end] = history_.polled_range(operation); record < end; ++record) {
       Reading& reading = reader.partitions[history_.records[record].partition.value()];
-      if (reading.deliveries.empty() || reading.deliveries.back() < at) reading.deliveries.push_back(at);
+      if (reading.deliveries.empty() || reading.deliveries.back() < at)
+        reading.deliveries.push_back(at);
       reading.pass(history_.records[record].offset + 1, at);
       reader.first_got.resize(model_.values.size(), not_yet);
       Time& first = reader.first_got[model_.value_rows[record]];
@@ -118,17 +125,21 @@ class ReadOutage {
   }
 
   // `next` is the record that was sent to the same partition after `record`, or nullptr.
-  Time end_of_wait(const Reader& reader, const Reading& reading, const SentRecord& record, const SentRecord* next) const {
-    if (!reader.first_got.empty() && reader.first_got[record.value_row] != not_yet) return reader.first_got[record.value_row];
+  Time end_of_wait(const Reader& reader, const Reading& reading, const SentRecord& record,
+                   const SentRecord* next) const {
+    if (!reader.first_got.empty() && reader.first_got[record.value_row] != not_yet)
+      return reader.first_got[record.value_row];
     const LogOperation& send = *record.send;
-    if (send.invoked < reader.subscribed) return send.invoked;  // The reader may have started at the end of the log.
+    // The reader may have started at the end of the log.
+    if (send.invoked < reader.subscribed) return send.invoked;
     const std::uint32_t index = model_.values[record.value_row].offset_row;
     if (record.stored && index != no_row) return reading.time_past(model_.offsets[index].offset);
     const bool lasts = next != nullptr && (send.told() != Outcome::ok || !next->stored);
     return lasts ? std::max(send.completed, next->send->invoked) : send.completed;
   }
 
-  Duration longest_in(const Reader& reader, const Reading& reading, const std::vector<SentRecord>& sent) const {
+  Duration longest_in(const Reader& reader, const Reading& reading,
+                      const std::vector<SentRecord>& sent) const {
     // The time that a group takes to form for the first time is not an outage, unless the group
     // never forms.
     const Time begin = reader.joined < work_end_ ? reader.joined : reader.subscribed;
@@ -138,8 +149,9 @@ class ReadOutage {
     auto delivery = reading.deliveries.begin();
 
     for (std::size_t i = 0; i < sent.size(); ++i) {
-      const Time until =
-          std::min(end_of_wait(reader, reading, sent[i], i + 1 < sent.size() ? &sent[i + 1] : nullptr), reader.end);
+      const Time until = std::min(
+          end_of_wait(reader, reading, sent[i], i + 1 < sent.size() ? &sent[i + 1] : nullptr),
+          reader.end);
       if (sent[i].send->invoked > covered) since = covered = sent[i].send->invoked;
       covered = std::max(covered, until);
 
@@ -155,14 +167,17 @@ class ReadOutage {
   const LogHistory& history_;
   const LogModel& model_;
   const Time work_end_;
-  std::vector<std::vector<SentRecord>> sent_;  // Each partition's records in the order in which they were sent.
+  // Each partition's records in the order in which they were sent.
+  std::vector<std::vector<SentRecord>> sent_;
   std::map<std::int32_t, std::uint32_t> groups_;  // The group of each process.
-  std::map<std::pair<std::uint32_t, std::int32_t>, Reader> readers_;  // The readers, keyed by group, or by process if they have no group.
+  // The readers, keyed by group, or by process if they have no group.
+  std::map<std::pair<std::uint32_t, std::int32_t>, Reader> readers_;
 };
 
 }  // namespace
 
-std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model, Time work_end) {
+std::optional<Duration> measure_read_outage(const LogHistory& history, const LogModel& model,
+                                            Time work_end) {
   return ReadOutage(history, model, work_end).longest();
 }
 

@@ -34,7 +34,7 @@ class Recency {
 
  private:
   struct Position {
-    std::uint32_t next = no_row;  // The index of the next record, or no_row if it is unknown.
+    std::uint32_t next = no_row;        // The index of the next record, or no_row if it is unknown.
     std::uint32_t first_miss = no_row;  // The poll from which the delay is measured.
     bool reported = false;
   };
@@ -43,17 +43,20 @@ class Recency {
     if (operation.kind != OperationKind::poll || operation.outcome != Outcome::ok) return;
     if (operation.rebalanced) return;
     for (auto& [partition, position] : positions_[operation.process]) {
-      if (position.next != no_row && !returned(operation, partition)) check_miss(index, operation, partition, position);
+      if (position.next != no_row && !returned(operation, partition))
+        check_miss(index, operation, partition, position);
     }
   }
 
   bool returned(const LogOperation& operation, std::uint32_t partition) const {
     const auto polled = check_.history.polled_by(operation);
-    return std::any_of(polled.begin(), polled.end(),
-                       [&](const LogRecord& record) { return record.partition.value() == partition; });
+    return std::any_of(polled.begin(), polled.end(), [&](const LogRecord& record) {
+      return record.partition.value() == partition;
+    });
   }
 
-  void check_miss(std::uint32_t index, const LogOperation& poll, std::uint32_t partition, Position& position) {
+  void check_miss(std::uint32_t index, const LogOperation& poll, std::uint32_t partition,
+                  Position& position) {
     const std::uint32_t missed = next_acknowledged(position.next, poll, partition);
     if (missed == no_row) return;
     if (position.first_miss == no_row) position.first_miss = index;
@@ -66,16 +69,19 @@ class Recency {
       return Finding{
           .subject = check_.history.subject(partition),
           .witness = {writer, position.first_miss, index},
-          .sentence = say("{} polled {} from {}, {}, to {}, {}, and did not get offset {}, which {} had appended before",
-                          part::Process{poll.process}, check_.history.partitions[partition], part::Instant{first.invoked},
-                          part::Operation{position.first_miss}, part::Instant{poll.completed}, part::Operation{index},
+          .sentence = say("{} polled {} from {}, {}, to {}, {}, and did not get offset {}, which "
+                          "{} had appended before",
+                          part::Process{poll.process}, check_.history.partitions[partition],
+                          part::Instant{first.invoked}, part::Operation{position.first_miss},
+                          part::Instant{poll.completed}, part::Operation{index},
                           part::Offset{offset.offset}, part::Operation{writer})};
     });
   }
 
   // Returns the next record that the partition must deliver, if that record was acknowledged before
   // `poll` began.
-  std::uint32_t next_acknowledged(std::uint32_t next, const LogOperation& poll, std::uint32_t partition) const {
+  std::uint32_t next_acknowledged(std::uint32_t next, const LogOperation& poll,
+                                  std::uint32_t partition) const {
     if (next >= check_.model.index_count(partition)) return no_row;
     const LogModel::Offset& offset = check_.model.at_index(partition, next);
     const std::uint32_t writer = check_.model.values[offset.value_row].writer;
@@ -103,20 +109,23 @@ class Recency {
     auto& positions = positions_[operation.process];
     auto before = std::exchange(positions, {});
     const std::span<const LogRecord> listed = check_.history.records_of(operation);
-    for (const LogRecord& record : listed) positions.insert(before.extract(record.partition.value()));
+    for (const LogRecord& record : listed)
+      positions.insert(before.extract(record.partition.value()));
     for (const LogRecord& record : listed) {
       if (record.offset != no_offset) positions.erase(record.partition.value());
     }
   }
 
   void forget(const LogOperation& operation, std::span<const LogRecord> records) {
-    for (const LogRecord& record : records) positions_[operation.process].erase(record.partition.value());
+    for (const LogRecord& record : records)
+      positions_[operation.process].erase(record.partition.value());
   }
 
   void advance(const LogOperation& operation) {
     if (operation.rebalanced) positions_.erase(operation.process);
     const RecordRange polled = check_.history.polled_range(operation);
-    if (operation.outcome != Outcome::ok) return forget(operation, check_.history.polled_by(operation));
+    if (operation.outcome != Outcome::ok)
+      return forget(operation, check_.history.polled_by(operation));
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
       const std::uint32_t at = check_.model.index_of(r);
       if (at == no_row) continue;
@@ -125,11 +134,14 @@ class Recency {
   }
 
   void check_exact_ends() {
-    std::vector<std::vector<Time>> earliest(check_.history.partitions.size());  // For each partition and index, the earliest acknowledgement of a record at or after that index.
+    // For each partition and index, the earliest acknowledgement of a record at or after that
+    // index.
+    std::vector<std::vector<Time>> earliest(check_.history.partitions.size());
     for (std::uint32_t p = 0; p < earliest.size(); ++p) {
       const std::uint32_t count = check_.model.index_count(p);
       earliest[p].assign(count + 1, Time::max());
-      for (std::uint32_t at = count; at-- > 0;) earliest[p][at] = std::min(earliest[p][at + 1], acknowledged_at(p, at));
+      for (std::uint32_t at = count; at-- > 0;)
+        earliest[p][at] = std::min(earliest[p][at + 1], acknowledged_at(p, at));
     }
 
     for (std::uint32_t i = 0; i < check_.history.operations.size(); ++i) {
@@ -140,19 +152,23 @@ class Recency {
       if (acknowledged == Time::max() || read.invoked - acknowledged <= bound_) continue;
 
       check_.found.add(anomaly::stale_read, [&] {
-        return Finding{.subject = check_.history.subject(p),
-                       .witness = {i},
-                       .sentence = say("{}, which began at {}, found the end of {} at offset {}, though a record at or beyond it "
-                                       "had been acknowledged at {}",
-                                       part::Operation{i}, part::Instant{read.invoked}, check_.history.partitions[p],
-                                       part::Offset{read.end_offset}, part::Instant{acknowledged})};
+        return Finding{
+            .subject = check_.history.subject(p),
+            .witness = {i},
+            .sentence =
+                say("{}, which began at {}, found the end of {} at offset {}, though a record at "
+                    "or beyond it had been acknowledged at {}",
+                    part::Operation{i}, part::Instant{read.invoked}, check_.history.partitions[p],
+                    part::Offset{read.end_offset}, part::Instant{acknowledged})};
       });
     }
   }
 
   Time acknowledged_at(std::uint32_t partition, std::uint32_t index) const {
-    const std::uint32_t writer = check_.model.values[check_.model.at_index(partition, index).value_row].writer;
-    if (writer == no_row || check_.history.operations[writer].outcome != Outcome::ok) return Time::max();
+    const std::uint32_t writer =
+        check_.model.values[check_.model.at_index(partition, index).value_row].writer;
+    if (writer == no_row || check_.history.operations[writer].outcome != Outcome::ok)
+      return Time::max();
     return check_.history.operations[writer].completed;
   }
 
@@ -172,7 +188,8 @@ class Recency {
 
   const LogCheck& check_;
   const Duration bound_;
-  std::map<std::int32_t, std::map<std::uint32_t, Position>> positions_;  // The position of each process in each partition.
+  // The position of each process in each partition.
+  std::map<std::int32_t, std::map<std::uint32_t, Position>> positions_;
 };
 
 }  // namespace

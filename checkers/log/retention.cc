@@ -1,8 +1,9 @@
 // Checks that a log discards only what its policy allows, and that it keeps the last value of each
 // key.
 //
-// Ages are taken at the invocation of the last final read, which is the moment at which the log is known to lack something. A
-// record's time is its timestamp, or else the moment at which its send ended.
+// Ages are taken at the invocation of the last final read, which is the moment at which the log is
+// known to lack something. A record's time is its timestamp, or else the moment at which its send
+// ended.
 #include <algorithm>
 #include <map>
 
@@ -24,7 +25,8 @@ struct Held {
 
 class PartitionLog {
  public:
-  PartitionLog(const LogCheck& check, std::uint32_t partition) : check_(check), partition_(partition) {
+  PartitionLog(const LogCheck& check, std::uint32_t partition)
+      : check_(check), partition_(partition) {
     const LogHistory& history = check.history;
     rows_of_values();
     for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
@@ -34,7 +36,8 @@ class PartitionLog {
         if (record.partition.value() != partition) continue;
         first_final_ = std::min(first_final_, operation.invoke_index);
       }
-      if (operation.end_offset == no_offset || operation.end_partition.value() != partition) continue;
+      if (operation.end_offset == no_offset || operation.end_partition.value() != partition)
+        continue;
       first_final_ = std::min(first_final_, operation.invoke_index);
       final_read_ = i;
     }
@@ -61,7 +64,8 @@ class PartitionLog {
     for (const LogOperation& operation : check_.history.operations) {
       if (!operation.final_read || operation.outcome != Outcome::ok) continue;
       const RecordRange polled = check_.history.polled_range(operation);
-      for (std::uint32_t r = polled.begin; r < polled.end; ++r) by_row[check_.model.value_rows[r]] = true;
+      for (std::uint32_t r = polled.begin; r < polled.end; ++r)
+        by_row[check_.model.value_rows[r]] = true;
     }
     std::vector<bool> result;
     for (const Held& held : held_) result.push_back(by_row[held.value_row]);
@@ -74,24 +78,29 @@ class PartitionLog {
     const LogHistory& history = check_.history;
     for (const LogOperation& operation : history.operations) {
       if (!has_values(operation.kind)) continue;
-      for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count; ++r) {
-        if (history.records[r].partition.value() == partition_) learn(by_value[check_.model.value_rows[r]], r, operation);
+      for (std::uint32_t r = operation.first_record;
+           r < operation.first_record + operation.record_count; ++r) {
+        if (history.records[r].partition.value() == partition_)
+          learn(by_value[check_.model.value_rows[r]], r, operation);
       }
     }
 
     for (const auto& [row, held] : by_value) {
       const LogModel::Value& value = check_.model.values[row];
       if (value.offset_row == no_row) {
-        const bool failed = value.writer != no_row && history.operations[value.writer].outcome == Outcome::fail;
+        const bool failed =
+            value.writer != no_row && history.operations[value.writer].outcome == Outcome::fail;
         if (!failed && held.key != RecordAttributes::no_key) unplaced_keys_.push_back(held.key);
         continue;
       }
       held_.push_back(held);
       held_.back().value_row = row;
-      held_.back().offset = check_.model.at_index(partition_, check_.model.values[row].first_index).offset;
+      held_.back().offset =
+          check_.model.at_index(partition_, check_.model.values[row].first_index).offset;
     }
 
-    std::sort(held_.begin(), held_.end(), [](const Held& a, const Held& b) { return a.offset < b.offset; });
+    std::sort(held_.begin(), held_.end(),
+              [](const Held& a, const Held& b) { return a.offset < b.offset; });
   }
 
   void learn(Held& held, std::uint32_t record, const LogOperation& operation) const {
@@ -100,7 +109,8 @@ class PartitionLog {
     held.tombstone = held.tombstone || known.tombstone;
     held.bytes = std::max<std::int64_t>(held.bytes, known.bytes);
     const RecordRange sent = check_.history.sent_range(operation);
-    const bool sends = operation.outcome == Outcome::ok && record >= sent.begin && record < sent.end;
+    const bool sends =
+        operation.outcome == Outcome::ok && record >= sent.begin && record < sent.end;
     if (known.timestamp != RecordAttributes::no_time) {
       held.written = known.timestamp;
     } else if (sends && held.written == Time{}) {
@@ -116,15 +126,16 @@ class PartitionLog {
   std::uint32_t first_final_ = no_event;
 };
 
-void add(const LogCheck& check, std::string_view name, std::uint32_t partition, const Held& held, const PartitionLog& log,
-         const Sentence& why) {
+void add(const LogCheck& check, std::string_view name, std::uint32_t partition, const Held& held,
+         const PartitionLog& log, const Sentence& why) {
   const LogModel::Value& value = check.model.values[held.value_row];
   if (is_loss(name)) check.mark_lost(value);
   check.found.add(name, [&] {
-    Finding finding{.subject = check.history.subject(partition),
-                    .witness = {log.final_read()},
-                    .sentence = say("value {} at offset {} of {} {}", part::Value{value.value}, part::Offset{held.offset},
-                                    check.history.partitions[partition], why)};
+    Finding finding{
+        .subject = check.history.subject(partition),
+        .witness = {log.final_read()},
+        .sentence = say("value {} at offset {} of {} {}", part::Value{value.value},
+                        part::Offset{held.offset}, check.history.partitions[partition], why)};
     if (value.writer != no_row) finding.witness.insert(finding.witness.begin(), value.writer);
     return finding;
   });
@@ -137,14 +148,18 @@ void check_deletions(const LogCheck& check, const RetentionPolicy& policy) {
   std::int64_t bytes_behind = 0;
   bool sizes_known = true;
   for (auto held = log.held().rbegin(); held != log.held().rend(); ++held) {
-    const bool by_size = policy.retention_bytes && (!sizes_known || bytes_behind >= *policy.retention_bytes);
+    const bool by_size =
+        policy.retention_bytes && (!sizes_known || bytes_behind >= *policy.retention_bytes);
     const bool by_time = policy.retention && log.now() - held->written > *policy.retention;
     sizes_known = sizes_known && held->bytes > 0;
     bytes_behind += held->bytes;
-    if (held->offset >= policy.log_start || held->offset < policy.deleted_below || by_size || by_time) continue;
+    if (held->offset >= policy.log_start || held->offset < policy.deleted_below || by_size ||
+        by_time)
+      continue;
     if (!log.settled(*held)) continue;
     add(check, anomaly::deleted_early, p, *held, log,
-        say("is below the log start {}, but nothing allowed its deletion", part::Offset{policy.log_start}));
+        say("is below the log start {}, but nothing allowed its deletion",
+            part::Offset{policy.log_start}));
   }
 }
 
@@ -173,13 +188,16 @@ void check_compaction(const LogCheck& check, const RetentionPolicy& policy) {
       }
     } else if (!last) {
       if (age <= policy.min_compaction_lag)
-        add(check, anomaly::compacted_early, p, held, log, "is gone before the compaction lag has passed");
+        add(check, anomaly::compacted_early, p, held, log,
+            "is gone before the compaction lag has passed");
     } else if (!held.tombstone) {
-      add(check, anomaly::key_lost, p, held, log, say("is gone, though it is the last of key {}", held.key));
+      add(check, anomaly::key_lost, p, held, log,
+          say("is gone, though it is the last of key {}", held.key));
     } else {
       entry->second = true;
       if (age <= policy.delete_retention)
-        add(check, anomaly::tombstone_lost, p, held, log, "is a tombstone, and gone before readers had the time to see it");
+        add(check, anomaly::tombstone_lost, p, held, log,
+            "is a tombstone, and gone before readers had the time to see it");
     }
   }
 }

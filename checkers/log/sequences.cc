@@ -61,28 +61,34 @@ std::vector<Numbered> numbered_records(const LogCheck& check) {
     const RecordRange polled = history.polled_range(history.operations[i]);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
       const RecordAttributes& known = history.attributes[r];
-      if (known.producer < 0 || known.sequence < 0 || check.model.offset_rows[r] == no_row) continue;
+      if (known.producer < 0 || known.sequence < 0 || check.model.offset_rows[r] == no_row)
+        continue;
       const LogRecord& record = history.records[r];
-      all.push_back({record.partition.value(), known.producer, record.offset, known.epoch, known.sequence,
-                     ranks[check.model.offset_rows[r]], i, r});
+      all.push_back({record.partition.value(), known.producer, record.offset, known.epoch,
+                     known.sequence, ranks[check.model.offset_rows[r]], i, r});
     }
   }
 
-  std::sort(all.begin(), all.end(), [](const Numbered& a, const Numbered& b) { return a.sort_key() < b.sort_key(); });
-  const auto same = [](const Numbered& a, const Numbered& b) { return a.stream() == b.stream() && a.offset == b.offset; };
+  std::sort(all.begin(), all.end(),
+            [](const Numbered& a, const Numbered& b) { return a.sort_key() < b.sort_key(); });
+  const auto same = [](const Numbered& a, const Numbered& b) {
+    return a.stream() == b.stream() && a.offset == b.offset;
+  };
   all.erase(std::unique(all.begin(), all.end(), same), all.end());
   return all;
 }
 
-void add(const LogCheck& check, std::string_view name, std::string_view what, const Numbered& a, const Numbered& b) {
+void add(const LogCheck& check, std::string_view name, std::string_view what, const Numbered& a,
+         const Numbered& b) {
   check.found.add(name, [&] {
-    return Finding{.subject = check.history.subject(b.partition),
-                   .witness = {a.operation, b.operation},
-                   .sentence = say("in {}, producer {} has epoch {} and sequence {} at offset {}, polled by {}, and epoch {} and "
-                                   "sequence {} at offset {}, polled by {}: {}",
-                                   check.history.partitions[b.partition], b.producer, a.epoch, a.sequence, part::Offset{a.offset},
-                                   part::Operation{a.operation}, b.epoch, b.sequence, part::Offset{b.offset},
-                                   part::Operation{b.operation}, what)};
+    return Finding{
+        .subject = check.history.subject(b.partition),
+        .witness = {a.operation, b.operation},
+        .sentence = say("in {}, producer {} has epoch {} and sequence {} at offset {}, polled by "
+                        "{}, and epoch {} and sequence {} at offset {}, polled by {}: {}",
+                        check.history.partitions[b.partition], b.producer, a.epoch, a.sequence,
+                        part::Offset{a.offset}, part::Operation{a.operation}, b.epoch, b.sequence,
+                        part::Offset{b.offset}, part::Operation{b.operation}, what)};
   });
 }
 
@@ -91,8 +97,10 @@ void find_repeated(const LogCheck& check, std::vector<Numbered> all) {
     return a.number() != b.number() ? a.number() < b.number() : a.offset < b.offset;
   });
   for (std::size_t i = 1; i < all.size(); ++i) {
-    const bool first_repetition = all[i].number() == all[i - 1].number() && (i == 1 || all[i - 2].number() != all[i].number());
-    if (first_repetition) add(check, anomaly::sequence_repeated, "the same record twice", all[i - 1], all[i]);
+    const bool first_repetition = all[i].number() == all[i - 1].number() &&
+                                  (i == 1 || all[i - 2].number() != all[i].number());
+    if (first_repetition)
+      add(check, anomaly::sequence_repeated, "the same record twice", all[i - 1], all[i]);
   }
 }
 
@@ -105,16 +113,19 @@ void find_sequence_errors(const LogCheck& check) {
     const Numbered& after = all[i];
     if (before.stream() != after.stream() || before.epoch < after.epoch) continue;
     if (before.epoch > after.epoch) {
-      add(check, anomaly::zombie_append, "an append of a producer that had been fenced", before, after);
+      add(check, anomaly::zombie_append, "an append of a producer that had been fenced", before,
+          after);
       continue;
     }
 
     const bool wrapped = before.sequence == std::numeric_limits<std::int32_t>::max();
     const std::int32_t expected = wrapped ? 0 : before.sequence + 1;
     if (after.sequence == expected || after.sequence == before.sequence) continue;
-    const bool all_known = after.offset - before.offset == std::int64_t{after.rank} - std::int64_t{before.rank};
+    const bool all_known =
+        after.offset - before.offset == std::int64_t{after.rank} - std::int64_t{before.rank};
     if (after.sequence < before.sequence && !wrapped) {
-      add(check, anomaly::sequence_out_of_order, "sent later, and earlier in the log", before, after);
+      add(check, anomaly::sequence_out_of_order, "sent later, and earlier in the log", before,
+          after);
     } else if (all_known) {
       add(check, anomaly::sequence_gap, "what was sent between them is not there", before, after);
     }

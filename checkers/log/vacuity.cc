@@ -7,19 +7,22 @@ namespace faultline::checkers {
 
 namespace {
 
-// Operations are in order of invocation, so the latest end among those that began by a moment is a prefix maximum. An operation
-// that never ended counts at its beginning only: one client that hangs must not make every later fault look useful.
+// Operations are in order of invocation, so the latest end among those that began by a moment is a
+// prefix maximum. An operation that never ended counts at its beginning only: one client that hangs
+// must not make every later fault look useful.
 std::uint64_t overlapping_faults(const LogHistory& history) {
   std::vector<Time> latest_end;
   latest_end.reserve(history.operations.size());
   for (const LogOperation& operation : history.operations) {
-    const Time end = operation.completion_index == no_event ? operation.invoked : operation.completed;
+    const Time end =
+        operation.completion_index == no_event ? operation.invoked : operation.completed;
     latest_end.push_back(latest_end.empty() ? end : std::max(end, latest_end.back()));
   }
   std::uint64_t count = 0;
   for (const FaultInterval& fault : history.faults) {
-    const auto after = std::partition_point(history.operations.begin(), history.operations.end(),
-                                            [&](const LogOperation& operation) { return operation.invoked <= fault.end; });
+    const auto after = std::partition_point(
+        history.operations.begin(), history.operations.end(),
+        [&](const LogOperation& operation) { return operation.invoked <= fault.end; });
     const auto began = static_cast<std::size_t>(after - history.operations.begin());
     if (began > 0 && latest_end[began - 1] >= fault.begin) ++count;
   }
@@ -71,7 +74,8 @@ Vacuity measure_vacuity(const LogHistory& history, const LogModel& model) {
   if (vacuity.indefinite > 0) count_unpromised_sends(history, model, vacuity);
   for (std::size_t p = 0; p < history.partitions.size(); ++p) {
     if (!model.read_partitions[p]) vacuity.never_polled.push_back(history.partitions[p]);
-    if (model.overview.partitions[p].final_read == no_row) vacuity.never_read_to_end.push_back(history.partitions[p]);
+    if (model.overview.partitions[p].final_read == no_row)
+      vacuity.never_read_to_end.push_back(history.partitions[p]);
   }
   return vacuity;
 }

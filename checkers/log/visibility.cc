@@ -16,7 +16,8 @@ void find_torn_transactions(const LogCheck& check) {
   // Each partition learns of the commit at a different time. Until then, a read of committed
   // records ends below the transaction.
   const auto lies_below = [&](const LogModel::Value& value, std::int64_t end) {
-    return value.first_index != no_row && model.at_index(value.partition, value.first_index).offset < end;
+    return value.first_index != no_row &&
+           model.at_index(value.partition, value.first_index).offset < end;
   };
 
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
@@ -28,8 +29,9 @@ void find_torn_transactions(const LogCheck& check) {
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model.values[model.value_rows[r]];
       if (value.first_ok_read == no_row) continue;
-      if (seen == no_row || history.operations[value.first_ok_read].completion_index <
-                                history.operations[model.values[seen].first_ok_read].completion_index)
+      if (seen == no_row ||
+          history.operations[value.first_ok_read].completion_index <
+              history.operations[model.values[seen].first_ok_read].completion_index)
         seen = model.value_rows[r];
     }
     if (seen == no_row) continue;
@@ -38,20 +40,25 @@ void find_torn_transactions(const LogCheck& check) {
     for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
       const LogModel::Value& value = model.values[model.value_rows[r]];
       const std::uint32_t final_read = model.overview.partitions[value.partition].final_read;
-      if (value.first_ok_read != no_row || final_read == no_row || check.required_from[value.partition] > 0) continue;
-      if (history.operations[final_read].read_committed && !lies_below(value, history.operations[final_read].end_offset))
+      if (value.first_ok_read != no_row || final_read == no_row ||
+          check.required_from[value.partition] > 0)
         continue;
-      if (history.operations[reader].completion_index > history.operations[final_read].invoke_index) continue;
+      if (history.operations[final_read].read_committed &&
+          !lies_below(value, history.operations[final_read].end_offset))
+        continue;
+      if (history.operations[reader].completion_index > history.operations[final_read].invoke_index)
+        continue;
 
       check.found.add(anomaly::torn_transaction, [&] {
         return Finding{
             .subject = history.subject(value.partition),
             .witness = {i, reader, final_read},
-            .sentence = say(
-                "{} read value {} of {} from transaction {}, but value {}, which it sent to {}, was not there when {} "
-                "read that partition to its end",
-                part::Operation{reader}, part::Value{model.values[seen].value}, history.partitions[model.values[seen].partition],
-                part::Operation{i}, part::Value{value.value}, history.partitions[value.partition], part::Operation{final_read})};
+            .sentence = say("{} read value {} of {} from transaction {}, but value {}, which it "
+                            "sent to {}, was not there when {} read that partition to its end",
+                            part::Operation{reader}, part::Value{model.values[seen].value},
+                            history.partitions[model.values[seen].partition], part::Operation{i},
+                            part::Value{value.value}, history.partitions[value.partition],
+                            part::Operation{final_read})};
       });
       break;
     }
@@ -68,7 +75,8 @@ struct OpenUntil {
   std::uint32_t transaction = 0;
 };
 
-std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history, const LogModel& model) {
+std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
+                                                      const LogModel& model) {
   std::vector<std::vector<OpenUntil>> open(history.partitions.size());
   for (std::uint32_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation& operation = history.operations[i];
@@ -83,14 +91,16 @@ std::vector<std::vector<OpenUntil>> open_transactions(const LogHistory& history,
       const std::uint32_t row = model.values[model.value_rows[r]].offset_row;
       std::int64_t offset = history.records[r].offset;
       if (offset == no_offset && row != no_row) offset = model.offsets[row].offset;
-      if (offset != no_offset) open[history.records[r].partition.value()].push_back({decided, offset, i});
+      if (offset != no_offset)
+        open[history.records[r].partition.value()].push_back({decided, offset, i});
     }
   }
 
   // Sort from the last decided transaction to the first. Each entry gets the lowest offset among
   // the transactions not decided before it.
   for (std::vector<OpenUntil>& partition : open) {
-    std::sort(partition.begin(), partition.end(), [](const OpenUntil& a, const OpenUntil& b) { return a.decided > b.decided; });
+    std::sort(partition.begin(), partition.end(),
+              [](const OpenUntil& a, const OpenUntil& b) { return a.decided > b.decided; });
     for (std::size_t k = 1; k < partition.size(); ++k) {
       if (partition[k - 1].offset >= partition[k].offset) continue;
       partition[k].offset = partition[k - 1].offset;
@@ -123,19 +133,21 @@ void find_reads_beyond_lso(const LogCheck& check) {
 
     for (const std::uint32_t p : touched) {
       const std::int64_t highest = std::exchange(reached[p], no_offset);
-      const auto decided = std::partition_point(open[p].begin(), open[p].end(), [&](const OpenUntil& transaction) {
-        return transaction.decided > operation.completion_index;
-      });
+      const auto decided =
+          std::partition_point(open[p].begin(), open[p].end(), [&](const OpenUntil& transaction) {
+            return transaction.decided > operation.completion_index;
+          });
       if (decided == open[p].begin() || std::prev(decided)->offset > highest) continue;
 
       const OpenUntil& lowest = *std::prev(decided);
       check.found.add(anomaly::read_beyond_lso, [&] {
-        return Finding{.subject = history.subject(p),
-                       .witness = {lowest.transaction, i},
-                       .sentence = say("{} read {} up to offset {} as committed, although transaction {}, which has a record at "
-                                       "offset {}, was still open when it ended",
-                                       part::Operation{i}, history.partitions[p], part::Offset{highest},
-                                       part::Operation{lowest.transaction}, part::Offset{lowest.offset})};
+        return Finding{
+            .subject = history.subject(p),
+            .witness = {lowest.transaction, i},
+            .sentence = say("{} read {} up to offset {} as committed, although transaction {}, "
+                            "which has a record at offset {}, was still open when it ended",
+                            part::Operation{i}, history.partitions[p], part::Offset{highest},
+                            part::Operation{lowest.transaction}, part::Offset{lowest.offset})};
       });
     }
   }

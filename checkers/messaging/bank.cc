@@ -1,7 +1,8 @@
-// Jepsen's bank: transfers move money between accounts, so every read of all accounts finds the same total.
+// Jepsen's bank: transfers move money between accounts, so every read of all accounts finds the
+// same total.
 //
-// Jepsen has the total among the options of the test, not in the history. If it is not stated, the reads are compared with the
-// total that most of them found.
+// Jepsen has the total among the options of the test, not in the history. If it is not stated, the
+// reads are compared with the total that most of them found.
 #include <algorithm>
 #include <limits>
 #include <optional>
@@ -21,7 +22,8 @@ std::optional<std::int64_t> total_of(std::span<const std::int64_t> entries) {
     if (entries[i] == no_balance) return std::nullopt;
     total += entries[i];
   }
-  return static_cast<std::int64_t>(std::clamp<decltype(total)>(total, Limits::min(), Limits::max()));
+  return static_cast<std::int64_t>(
+      std::clamp<decltype(total)>(total, Limits::min(), Limits::max()));
 }
 
 struct Total {
@@ -39,7 +41,8 @@ Total expected_total(const Object& bank, std::span<const std::uint32_t> reads) {
     Total& total = totals[*sum];
     if (total.reads++ == 0) total.first_read = index;
   }
-  return totals.rows().empty() ? Total() : *std::ranges::max_element(totals.rows(), {}, &Total::reads);
+  return totals.rows().empty() ? Total()
+                               : *std::ranges::max_element(totals.rows(), {}, &Total::reads);
 }
 
 void check_accounts(const Object& bank, std::uint32_t read) {
@@ -49,15 +52,16 @@ void check_accounts(const Object& bank, std::uint32_t read) {
     const std::int64_t balance = entries[i + 1];
     const auto report = [&](std::string_view name, std::string_view remark) {
       bank.found(name, [&] {
-        return Finding{
-            .witness = {read},
-            .sentence = say("{} found {} in account {}{}", op(read), balance == no_balance ? Sentence("nil") : Sentence(balance),
-                            bank.named(entries[i]), remark)};
+        return Finding{.witness = {read},
+                       .sentence = say("{} found {} in account {}{}", op(read),
+                                       balance == no_balance ? Sentence("nil") : Sentence(balance),
+                                       bank.named(entries[i]), remark)};
       });
     };
     if (!accounts.empty() && !std::ranges::binary_search(accounts, entries[i]))
       report(anomaly::unexpected_account, ", which the bank does not have");
-    if (balance < 0) report(balance == no_balance ? anomaly::nil_balance : anomaly::negative_balance, "");
+    if (balance < 0)
+      report(balance == no_balance ? anomaly::nil_balance : anomaly::negative_balance, "");
   }
 }
 
@@ -76,16 +80,19 @@ void check_bank(const Object& bank) {
       if (expected.first_read == no_row)
         return Finding{.witness = {index}, .sentence = say("{}, not to {}", found, expected.value)};
       return Finding{.witness = {expected.first_read, index},
-                     .sentence = say("{}, but those of {} to {}", found, op(expected.first_read), expected.value)};
+                     .sentence = say("{}, but those of {} to {}", found, op(expected.first_read),
+                                     expected.value)};
     });
   }
 
   bank.count("reads", reads.size());
-  const bool saw_account = std::ranges::any_of(reads, [&](std::uint32_t index) { return !bank.values(index).empty(); });
+  const bool saw_account =
+      std::ranges::any_of(reads, [&](std::uint32_t index) { return !bank.values(index).empty(); });
   bank.results.tested |= saw_account;
   if (!saw_account) return bank.doubt("no read has returned an account");
   if (reads.size() == 1 && !bank.history.total)
-    bank.doubt("there is only one read, and no total to compare it with; --initial TOTAL states one");
+    bank.doubt(
+        "there is only one read, and no total to compare it with; --initial TOTAL states one");
 }
 
 }  // namespace faultline::messaging

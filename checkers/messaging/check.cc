@@ -17,7 +17,9 @@ struct Definition {
   std::string_view name;
   void (*check)(const Object&);
   std::array<std::string_view, 4> failures;  // Unused elements at the end are empty.
-  std::array<std::string_view, 3> allowed;  // The anomalies that are reported but are not failures, because the original checker with this name accepts them.
+  // The anomalies that are reported but are not failures, because the original checker with this
+  // name accepts them.
+  std::array<std::string_view, 3> allowed;
 };
 
 constexpr std::array definitions{
@@ -47,17 +49,22 @@ constexpr std::array definitions{
                {anomaly::lost_element, anomaly::unexpected_element},
                {anomaly::stale_element, anomaly::duplicate_elements, anomaly::aborted_read}},
     Definition{Checker::counter, "counter", check_counter, {anomaly::count_out_of_bounds}, {}},
-    Definition{Checker::g_counter, "g-counter", check_final_counts, {anomaly::wrong_final_count}, {}},
-    Definition{Checker::pn_counter, "pn-counter", check_final_counts, {anomaly::wrong_final_count}, {}},
+    Definition{
+        Checker::g_counter, "g-counter", check_final_counts, {anomaly::wrong_final_count}, {}},
+    Definition{
+        Checker::pn_counter, "pn-counter", check_final_counts, {anomaly::wrong_final_count}, {}},
     Definition{Checker::unique_ids, "unique-ids", check_unique_ids, {anomaly::duplicated_id}, {}},
     Definition{Checker::bank,
                "bank",
                check_bank,
-               {anomaly::unexpected_account, anomaly::nil_balance, anomaly::wrong_total, anomaly::negative_balance},
+               {anomaly::unexpected_account, anomaly::nil_balance, anomaly::wrong_total,
+                anomaly::negative_balance},
                {}},
 };
 
-const Definition& definition_of(Checker checker) { return *std::ranges::find(definitions, checker, &Definition::checker); }
+const Definition& definition_of(Checker checker) {
+  return *std::ranges::find(definitions, checker, &Definition::checker);
+}
 
 void append_names(std::span<const std::string_view> names, std::vector<std::string>& to) {
   to.insert(to.end(), names.begin(), std::ranges::find(names, std::string_view()));
@@ -83,7 +90,8 @@ void add_latencies(std::string_view name, std::vector<Duration>& samples, Report
   std::ranges::sort(samples);
   Latencies& latencies = report.latencies.emplace_back(Latencies{name});
   for (std::size_t i = 0; i < latency_percents.size(); ++i)
-    latencies.quantiles[i] = samples[std::min(samples.size() - 1, samples.size() * latency_percents[i] / 100)];
+    latencies.quantiles[i] =
+        samples[std::min(samples.size() - 1, samples.size() * latency_percents[i] / 100)];
 }
 
 void decide(Results& results) {
@@ -93,8 +101,10 @@ void decide(Results& results) {
     verdict.reason.clear();
   } else if (results.doubts > 0 || !results.tested) {
     verdict.outcome = checkers::Verdict::Outcome::unknown;
-    if (results.doubts == 0) verdict.reason = "no value was written and read, so the history proves nothing";
-    if (results.doubts > 1) verdict.reason += fmt::format(" (and {} more cannot be checked)", results.doubts - 1);
+    if (results.doubts == 0)
+      verdict.reason = "no value was written and read, so the history proves nothing";
+    if (results.doubts > 1)
+      verdict.reason += fmt::format(" (and {} more cannot be checked)", results.doubts - 1);
   }
   std::move(results.findings).into(verdict);
 }

@@ -41,7 +41,8 @@ std::optional<Checker> parse_checker(std::string_view name);
 std::vector<std::string> anomalies_of(Checker checker);
 
 struct Count {
-  std::string_view name;  // The name used in Jepsen's results, such as "acknowledged", "recovered" or "never-read".
+  /// The name used in Jepsen's results, such as "acknowledged", "recovered" or "never-read".
+  std::string_view name;
   std::uint64_t count = 0;
 };
 

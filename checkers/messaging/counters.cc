@@ -1,7 +1,8 @@
 // Checks counters that start at zero. Applies Jepsen's bounds to every read, and Maelstrom's exact
 // sums to the final reads.
 //
-// Jepsen's counter only grows. Its bounds are extended here to negative adds, which lower the least count as soon as they begin.
+// Jepsen's counter only grows. Its bounds are extended here to negative adds, which lower the least
+// count as soon as they begin.
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -32,7 +33,8 @@ class RunningSums {
     }
   }
   Range before(std::uint32_t event) const {
-    return sums_[static_cast<std::size_t>(std::ranges::lower_bound(events_, event) - events_.begin())];
+    return sums_[static_cast<std::size_t>(std::ranges::lower_bound(events_, event) -
+                                          events_.begin())];
   }
 
  private:
@@ -58,15 +60,17 @@ std::vector<Range> with_or_without(const std::vector<Range>& sums, std::int64_t 
 // Returns all sums of `certain` and any subset of the possible adds. `possible` maps each amount to
 // its number of adds. This is the subset sum problem, so large amounts can produce too many ranges.
 // In that case there is no result.
-std::optional<std::vector<Range>> possible_sums(std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible,
-                                                std::size_t& tried) {
+std::optional<std::vector<Range>> possible_sums(
+    std::int64_t certain, const std::map<std::int64_t, std::int64_t>& possible,
+    std::size_t& tried) {
   constexpr std::size_t tried_max = 1u << 22;
   constexpr std::size_t ranges_for_free = 16;
   std::vector<std::int64_t> steps;
   for (auto [amount, count] : possible) {
     // Split the adds into groups of 1, 2, 4, ... and a remainder. These groups can combine to any
     // number of adds.
-    for (std::int64_t group = 1; count > 0; count -= group, group *= 2) steps.push_back(std::min(group, count) * amount);
+    for (std::int64_t group = 1; count > 0; count -= group, group *= 2)
+      steps.push_back(std::min(group, count) * amount);
   }
   // Small steps come first, because they fill gaps that later steps would multiply.
   std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
@@ -96,7 +100,8 @@ void check_counter(const Object& counter) {
     const Operation& add = counter.at(index);
     if (add.function != Function::write) continue;
     first_add = std::min(first_add, add.begin);
-    if (add.outcome != Outcome::fail) invocations.emplace_back(add.begin, counter.values(index).front());
+    if (add.outcome != Outcome::fail)
+      invocations.emplace_back(add.begin, counter.values(index).front());
     if (add.ok()) acknowledgements.emplace_back(add.end, counter.values(index).front());
   }
 
@@ -114,16 +119,17 @@ void check_counter(const Object& counter) {
     looked |= counter.at(index).end > first_add;
     if (bounds.least <= count && count <= bounds.most) continue;
     counter.found(anomaly::count_out_of_bounds, [&] {
-      return Finding{
-          .witness = {index},
-          .sentence = say("{} read {}, but the adds until then allow only {} to {}", op(index), count, bounds.least, bounds.most),
-          .variant = count < bounds.least ? "too-low" : "too-high"};
+      return Finding{.witness = {index},
+                     .sentence = say("{} read {}, but the adds until then allow only {} to {}",
+                                     op(index), count, bounds.least, bounds.most),
+                     .variant = count < bounds.least ? "too-low" : "too-high"};
     });
   }
 
   counter.count("reads", reads.size());
   counter.results.tested |= looked;
-  if (!looked && acknowledged_any) counter.doubt("no read has looked at the counter since its first add");
+  if (!looked && acknowledged_any)
+    counter.doubt("no read has looked at the counter since its first add");
 }
 
 void check_final_counts(const Object& counter) {
@@ -147,18 +153,26 @@ void check_final_counts(const Object& counter) {
   }
 
   std::vector<std::uint32_t> reads = counter.final_among(counter.ok_reads());
-  if (std::erase_if(reads, [&](std::uint32_t index) { return counter.at(index).begin < last_acknowledgement; }) > 0) {
-    counter.doubt("a final read began before the last add was acknowledged; --model counter checks such reads");
+  if (std::erase_if(reads, [&](std::uint32_t index) {
+        return counter.at(index).begin < last_acknowledgement;
+      }) > 0) {
+    counter.doubt(
+        "a final read began before the last add was acknowledged; --model counter checks such "
+        "reads");
   } else if (reads.empty()) {
-    counter.doubt("no read that is marked as final (:final? true) succeeded, and only those are checked");
+    counter.doubt(
+        "no read that is marked as final (:final? true) succeeded, and only those are checked");
   }
   counter.count("final-reads", reads.size());
   if (reads.empty()) return;
 
   counter.results.tested = true;
-  const std::optional<std::vector<Range>> exact = possible_sums(certain, possible, counter.results.sums_tried);
-  if (!exact) counter.doubt("the adds with an unknown outcome have too many different sums to try them all");
-  const std::vector<Range> sums = exact.value_or(std::vector<Range>{{certain + uncertain.least, certain + uncertain.most}});
+  const std::optional<std::vector<Range>> exact =
+      possible_sums(certain, possible, counter.results.sums_tried);
+  if (!exact)
+    counter.doubt("the adds with an unknown outcome have too many different sums to try them all");
+  const std::vector<Range> sums =
+      exact.value_or(std::vector<Range>{{certain + uncertain.least, certain + uncertain.most}});
 
   for (const std::uint32_t index : reads) {
     const std::int64_t count = counter.values(index).front();
@@ -166,8 +180,12 @@ void check_final_counts(const Object& counter) {
     counter.found(anomaly::wrong_final_count, [&] {
       return Finding{
           .witness = {index},
-          .sentence = say("the final read {} returned {}, but the acknowledged adds sum to {}{}", op(index), count, certain,
-                          possible.empty() ? "" : ", and no choice of those with an unknown outcome explains the difference")};
+          .sentence = say(
+              "the final read {} returned {}, but the acknowledged adds sum to {}{}", op(index),
+              count, certain,
+              possible.empty()
+                  ? ""
+                  : ", and no choice of those with an unknown outcome explains the difference")};
     });
   }
 }

@@ -26,22 +26,27 @@ inline constexpr std::uint32_t never = std::numeric_limits<std::uint32_t>::max()
 inline constexpr std::int64_t no_balance = std::numeric_limits<std::int64_t>::min();
 
 enum class Function : std::uint8_t {
-  write,  // The values are the messages, the elements, or the amount added to a counter. A transfer has no values.
+  /// The values are the messages, the elements, or the amount added to a counter. A transfer has no
+  /// values.
+  write,
   dequeue,  // The values are the received messages.
-  fetch,  // Dequeues as many messages as the queue returns at once.
-  drain,  // Dequeues until the queue is empty.
-  read,  // The values are all elements of a set, a count, a new id, or alternating accounts and balances.
+  fetch,    // Dequeues as many messages as the queue returns at once.
+  drain,    // Dequeues until the queue is empty.
+  /// The values are all elements of a set, a count, a new id, or alternating accounts and balances.
+  read,
   other,  // The operation does not affect the object, and only takes an operation number.
 };
 
 struct Operation {
   Function function = Function::other;
   Outcome outcome = Outcome::indefinite;
-  bool is_final = false;  // Whether the test marked the operation as running after all faults had healed.
-  bool found_empty = false;  // Whether the queue had no message to return. Some clients record this as a failure.
+  /// Whether the test marked the operation as running after all faults had healed.
+  bool is_final = false;
+  /// Whether the queue had no message to return. Some clients record this as a failure.
+  bool found_empty = false;
   std::int32_t process = 0;
-  std::uint32_t key = 0;  // The operation's object, as an index into Names::keys.
-  std::uint32_t begin = 0;  // The event number of the invocation.
+  std::uint32_t key = 0;      // The operation's object, as an index into Names::keys.
+  std::uint32_t begin = 0;    // The event number of the invocation.
   std::uint32_t end = never;  // The event number of the completion.
   std::uint32_t value_count = 0;
   std::size_t first_value = 0;  // An index into History::values.
@@ -56,7 +61,7 @@ struct History {
   /// for a counter, the sum of the magnitudes of all adds fits in 63 bits
   std::vector<std::int64_t> values;
   checkers::Names names;
-  checkers::Vacuity vacuity;  // The vacuity counts that can be computed without a checker.
+  checkers::Vacuity vacuity;          // The vacuity counts that can be computed without a checker.
   std::optional<std::int64_t> total;  // The sum of a bank's balances, if the test states it.
   /// a bank's accounts, sorted; empty if the test does not state them
   std::vector<std::int64_t> accounts;

@@ -10,7 +10,8 @@ namespace {
 // Returns an empty name for the only object of a history.
 std::string name_of(const Object& object) {
   const checkers::Names& names = object.history.names;
-  return object.key < names.keys.size() && !names.keys[object.key].empty() ? names.key(object.key) : std::string();
+  return object.key < names.keys.size() && !names.keys[object.key].empty() ? names.key(object.key)
+                                                                           : std::string();
 }
 
 }  // namespace
@@ -54,7 +55,8 @@ void Object::count_messages(const checkers::Loss& loss, std::uint64_t read) cons
 
 Sentence Object::named(std::int64_t value) const {
   std::string text = history.names.value(value);
-  return text == std::to_string(value) ? Sentence(checkers::part::Value{value}) : Sentence(std::move(text));
+  return text == std::to_string(value) ? Sentence(checkers::part::Value{value})
+                                       : Sentence(std::move(text));
 }
 
 Finding Object::about_it(Finding finding) const {

@@ -37,11 +37,14 @@ struct Results {
 struct Object {
   const History& history;
   std::uint32_t key;
-  std::span<const std::uint32_t> operations;  // The object's operations, as ascending indices into the history.
+  /// The object's operations, as ascending indices into the history.
+  std::span<const std::uint32_t> operations;
   Results& results;
 
   const Operation& at(std::uint32_t index) const { return history.operations[index]; }
-  std::span<const std::int64_t> values(std::uint32_t index) const { return history.values_of(at(index)); }
+  std::span<const std::int64_t> values(std::uint32_t index) const {
+    return history.values_of(at(index));
+  }
   /// Its reads that succeeded, in the order of their invocations.
   std::vector<std::uint32_t> ok_reads() const;
   /// Returns the last final read of each process among `reads`. A process that makes several final
@@ -75,7 +78,8 @@ class ValueTable {
  public:
   /// The reference is valid until the next call.
   Row& operator[](std::int64_t value) {
-    const std::uint32_t known = index_.find(hash(value), [&](std::uint32_t row) { return rows_[row].value == value; });
+    const std::uint32_t known =
+        index_.find(hash(value), [&](std::uint32_t row) { return rows_[row].value == value; });
     if (known != no_row) return rows_[known];
     index_.insert(hash(value), static_cast<std::uint32_t>(rows_.size()),
                   [&](std::uint32_t row) { return hash(rows_[row].value); });
@@ -84,7 +88,9 @@ class ValueTable {
   std::span<const Row> rows() const { return rows_; }
 
  private:
-  static std::uint64_t hash(std::int64_t value) { return checkers::FlatIndex::hash(0, static_cast<std::uint64_t>(value)); }
+  static std::uint64_t hash(std::int64_t value) {
+    return checkers::FlatIndex::hash(0, static_cast<std::uint64_t>(value));
+  }
 
   checkers::FlatIndex index_;
   std::vector<Row> rows_;

@@ -1,8 +1,9 @@
 // Checks queues as unordered multisets of messages, like Jepsen's checkers total-queue and queue
 // (with its unordered model).
 //
-// Jepsen assumes that the test has drained the queue. Here the history has to show it: a message is lost only if a consumer that
-// began after its acknowledgement reached the end of the queue. Any other missing message may still be in the queue.
+// Jepsen assumes that the test has drained the queue. Here the history has to show it: a message is
+// lost only if a consumer that began after its acknowledgement reached the end of the queue. Any
+// other missing message may still be in the queue.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,16 +22,21 @@ struct Message {
   std::uint32_t attempts = 0;
   std::uint32_t failed = 0;
   std::uint32_t acknowledged = 0;
-  std::uint32_t due = 0;  // The number of enqueues that were acknowledged before the start of the read that reached the end of the queue.
+  // The number of enqueues that were acknowledged before the start of the read that reached the end
+  // of the queue.
+  std::uint32_t due = 0;
   std::uint32_t delivered = 0;
   std::uint32_t enqueue = no_row;  // The enqueue that a finding cites. A due enqueue is preferred.
   std::uint32_t first_delivery = no_row;
   std::uint32_t last_delivery = no_row;
 };
 
-std::uint32_t excess(std::uint32_t count, std::uint32_t bound) { return count - std::min(count, bound); }
+std::uint32_t excess(std::uint32_t count, std::uint32_t bound) {
+  return count - std::min(count, bound);
+}
 
-// Returns: whether the queue had acknowledged a message before `empty_read` began, and first delivered it to a later read.
+// Returns: whether the queue had acknowledged a message before `empty_read` began, and first
+// delivered it to a later read.
 bool is_refuted(const Object& queue, const Operation& empty_read) {
   struct Seen {
     std::int64_t value = 0;
@@ -66,7 +72,8 @@ std::uint32_t last_read_to_end(const Object& queue) {
       continue;
     }
 
-    const bool takes_all = read.function == Function::drain || (read.is_final && read.function == Function::fetch);
+    const bool takes_all =
+        read.function == Function::drain || (read.is_final && read.function == Function::fetch);
     if ((read.ok() || read.found_empty) && takes_all) ends.push_back(index);
     if (read.found_empty) last_empty = index;
     last_reads[read.process] = index;
@@ -81,7 +88,8 @@ std::uint32_t last_read_to_end(const Object& queue) {
 
 std::string_view how_it_ended(const Operation& read) {
   const bool is_stated = read.found_empty || read.is_final || read.function == Function::drain;
-  return is_stated ? "read the queue to its end" : "was the last fetch of its consumer, which counts as a drain";
+  return is_stated ? "read the queue to its end"
+                   : "was the last fetch of its consumer, which counts as a drain";
 }
 
 // A message is due if it was acknowledged before the event `due_before`.
@@ -120,11 +128,14 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
     delivered += message.delivered;
     recovered += excess(std::min(message.delivered, message.attempts), message.acknowledged);
 
-    if (message.attempts == 0 || message.failed < message.attempts || message.delivered == 0) continue;
+    if (message.attempts == 0 || message.failed < message.attempts || message.delivered == 0)
+      continue;
     queue.found(anomaly::aborted_read, [&] {
-      return Finding{.witness = {message.enqueue, message.first_delivery},
-                     .sentence = say("{} received message {}, although {}, which enqueued it, had failed",
-                                     op(message.first_delivery), queue.named(message.value), op(message.enqueue))};
+      return Finding{
+          .witness = {message.enqueue, message.first_delivery},
+          .sentence =
+              say("{} received message {}, although {}, which enqueued it, had failed",
+                  op(message.first_delivery), queue.named(message.value), op(message.enqueue))};
     });
   }
 
@@ -139,19 +150,22 @@ checkers::Loss count_deliveries(const Object& queue, std::span<const Message> me
 }
 
 // Reports that `delivery` received `message` although the queue held no copy of the message.
-void report_surplus(const Object& queue, const Message& message, std::uint32_t delivery, bool was_enqueued) {
+void report_surplus(const Object& queue, const Message& message, std::uint32_t delivery,
+                    bool was_enqueued) {
   if (!was_enqueued) {
     queue.found(anomaly::unexpected_message, [&] {
-      return Finding{
-          .witness = {delivery},
-          .sentence = say("{} received message {}, which no client had enqueued", op(delivery), queue.named(message.value))};
+      return Finding{.witness = {delivery},
+                     .sentence = say("{} received message {}, which no client had enqueued",
+                                     op(delivery), queue.named(message.value))};
     });
     return;
   }
   queue.found(anomaly::duplicated_message, [&] {
-    return Finding{.witness = {message.enqueue, message.first_delivery, message.last_delivery},
-                   .sentence = say("message {} was delivered more often than it was enqueued: first to {}, last to {}",
-                                   queue.named(message.value), op(message.first_delivery), op(message.last_delivery))};
+    return Finding{
+        .witness = {message.enqueue, message.first_delivery, message.last_delivery},
+        .sentence =
+            say("message {} was delivered more often than it was enqueued: first to {}, last to {}",
+                queue.named(message.value), op(message.first_delivery), op(message.last_delivery))};
   });
 }
 
@@ -160,10 +174,12 @@ void report_surplus(const Object& queue, const Message& message, std::uint32_t d
 void check_total_queue(const Object& queue) {
   // A drain whose outcome is unknown may have received any number of messages.
   const bool drain_crashed = std::ranges::any_of(queue.operations, [&](std::uint32_t index) {
-    return queue.at(index).function == Function::drain && queue.at(index).outcome == Outcome::indefinite;
+    return queue.at(index).function == Function::drain &&
+           queue.at(index).outcome == Outcome::indefinite;
   });
   const std::uint32_t last_read = drain_crashed ? no_row : last_read_to_end(queue);
-  const ValueTable<Message> messages = messages_of(queue, last_read == no_row ? 0 : queue.at(last_read).begin);
+  const ValueTable<Message> messages =
+      messages_of(queue, last_read == no_row ? 0 : queue.at(last_read).begin);
 
   for (const Message& message : messages.rows()) {
     for (std::uint32_t i = message.attempts; i < message.delivered; ++i)
@@ -172,8 +188,10 @@ void check_total_queue(const Object& queue) {
       queue.found(anomaly::lost_message, [&] {
         return Finding{
             .witness = {message.enqueue, last_read},
-            .sentence = say("message {} was acknowledged to {} and never delivered, although {} later {}",
-                            queue.named(message.value), op(message.enqueue), op(last_read), how_it_ended(queue.at(last_read)))};
+            .sentence =
+                say("message {} was acknowledged to {} and never delivered, although {} later {}",
+                    queue.named(message.value), op(message.enqueue), op(last_read),
+                    how_it_ended(queue.at(last_read)))};
       });
     }
   }
@@ -181,20 +199,23 @@ void check_total_queue(const Object& queue) {
   const checkers::Loss loss = count_deliveries(queue, messages.rows());
   queue.count("lost", loss.gone);
   if (loss.unknown == 0) return;
-  queue.doubt(fmt::format("no client received {} of {} acknowledged messages, but {}", loss.unknown, loss.records,
-                          drain_crashed ? "a drain with an unknown outcome may have taken them"
-                                        : "the queue was not drained after them, so they may still be in it"));
+  queue.doubt(fmt::format(
+      "no client received {} of {} acknowledged messages, but {}", loss.unknown, loss.records,
+      drain_crashed ? "a drain with an unknown outcome may have taken them"
+                    : "the queue was not drained after them, so they may still be in it"));
 }
 
 void check_unordered_queue(const Object& queue) {
   ValueTable<Message> messages = messages_of(queue, 0);
   count_deliveries(queue, messages.rows());
 
-  // An enqueue takes effect as early as it can, at its invocation, and a dequeue as late as it can, at its completion.
+  // An enqueue takes effect as early as it can, at its invocation, and a dequeue as late as it can,
+  // at its completion.
   std::vector<std::pair<std::uint32_t, std::uint32_t>> effects;
   for (const std::uint32_t index : queue.operations) {
     const Operation& operation = queue.at(index);
-    effects.emplace_back(operation.function == Function::write ? operation.begin : operation.end, index);
+    effects.emplace_back(operation.function == Function::write ? operation.begin : operation.end,
+                         index);
   }
   std::ranges::sort(effects);
 

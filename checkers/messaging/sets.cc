@@ -33,7 +33,7 @@ struct Sightings {
 
 struct Element {
   std::int64_t value = 0;
-  std::uint32_t add = no_row;  // The first add of the element.
+  std::uint32_t add = no_row;    // The first add of the element.
   std::uint32_t known = no_row;  // The add or read whose completion made the element known.
   bool acknowledged = false;
   bool all_failed = true;  // Whether all adds of the element failed.
@@ -53,7 +53,8 @@ class SetChecker {
     }
     std::uint32_t finals = 0;
     for (std::uint32_t number = 1; number <= reads_.size(); ++number) {
-      const bool is_final = finals < final_reads_.size() && final_reads_[finals] == reads_[number - 1];
+      const bool is_final =
+          finals < final_reads_.size() && final_reads_[finals] == reads_[number - 1];
       note_read(number, is_final ? ++finals : 0);
     }
   }
@@ -79,7 +80,8 @@ class SetChecker {
 
  private:
   void make_known(Element& element, std::uint32_t index) const {
-    if (element.known == no_row || set_.at(index).end < set_.at(element.known).end) element.known = index;
+    if (element.known == no_row || set_.at(index).end < set_.at(element.known).end)
+      element.known = index;
   }
 
   void note_add(std::uint32_t index) {
@@ -113,40 +115,50 @@ class SetChecker {
     }
   }
 
-  void report_read(std::string_view name, std::uint32_t read, std::int64_t value, std::string_view remark) const {
+  void report_read(std::string_view name, std::uint32_t read, std::int64_t value,
+                   std::string_view remark) const {
     set_.found(name, [&] {
-      return Finding{.witness = {read}, .sentence = say("{} returned {}{}", op(read), set_.named(value), remark)};
+      return Finding{.witness = {read},
+                     .sentence = say("{} returned {}{}", op(read), set_.named(value), remark)};
     });
   }
 
   // Returns the last of `reads` that began after the element was known but lacks the element, or
   // no_row.
-  std::uint32_t last_miss(const Element& element, const Sightings& sightings, std::span<const std::uint32_t> reads) const {
+  std::uint32_t last_miss(const Element& element, const Sightings& sightings,
+                          std::span<const std::uint32_t> reads) const {
     const std::uint32_t absent = sightings.last_absent(reads.size());
     if (absent == 0 || element.known == no_row) return no_row;
-    return set_.at(reads[absent - 1]).begin > set_.at(element.known).end ? reads[absent - 1] : no_row;
+    return set_.at(reads[absent - 1]).begin > set_.at(element.known).end ? reads[absent - 1]
+                                                                         : no_row;
   }
 
-  void report_miss(std::string_view name, const Element& element, std::uint32_t read, std::string_view remark) const {
+  void report_miss(std::string_view name, const Element& element, std::uint32_t read,
+                   std::string_view remark) const {
     set_.found(name, [&] {
       const bool added = set_.at(element.known).function == Function::write;
       return Finding{
           .witness = {element.known, read},
-          .sentence = say("{} was {} to {}, but {}, which began later, did not return it; {}", set_.named(element.value),
-                          added ? "acknowledged" : "returned", op(element.known), op(read), remark)};
+          .sentence = say("{} was {} to {}, but {}, which began later, did not return it; {}",
+                          set_.named(element.value), added ? "acknowledged" : "returned",
+                          op(element.known), op(read), remark)};
     });
   }
 
   // Returns the time from when the element became known to the invocation of `read`.
   Duration latency(const Element& element, std::uint32_t read) const {
-    return read == no_row ? Duration() : std::max(Duration(), set_.at(read).begun_at - set_.at(element.known).ended_at);
+    return read == no_row
+               ? Duration()
+               : std::max(Duration(), set_.at(read).begun_at - set_.at(element.known).ended_at);
   }
 
   void check_element(const Element& element, bool over_time) {
     const std::uint32_t present = element.in_reads.last_present;
     const bool in_last_read = present != 0 && present == reads_.size();
     const std::uint32_t miss = last_miss(element, element.in_reads, reads_);
-    const std::uint32_t loss = in_last_read || miss == no_row ? last_miss(element, element.in_final_reads, final_reads_) : miss;
+    const std::uint32_t loss = in_last_read || miss == no_row
+                                   ? last_miss(element, element.in_final_reads, final_reads_)
+                                   : miss;
 
     ++attempted_;
     recovered_ += present != 0 && !element.acknowledged ? 1 : 0;
@@ -159,7 +171,9 @@ class SetChecker {
       ++lost_;
       report_miss(anomaly::lost_element, element, loss,
                   set_.at(loss).is_final ? "that is a final read" : "that is the last read");
-      if (over_time) set_.results.lost_latencies.push_back(latency(element, present == 0 ? no_row : reads_[present - 1]));
+      if (over_time)
+        set_.results.lost_latencies.push_back(
+            latency(element, present == 0 ? no_row : reads_[present - 1]));
     } else if (in_last_read) {
       ++stable_;
       if (over_time) set_.results.stable_latencies.push_back(latency(element, miss));
@@ -185,8 +199,9 @@ class SetChecker {
 
 void doubt_unread(const Object& set, const checkers::Loss& loss) {
   if (loss.unknown == 0) return;
-  set.doubt(fmt::format("no read has looked at the set since {} of its {} acknowledged elements were added", loss.unknown,
-                        loss.records));
+  set.doubt(fmt::format(
+      "no read has looked at the set since {} of its {} acknowledged elements were added",
+      loss.unknown, loss.records));
 }
 
 }  // namespace
@@ -202,10 +217,12 @@ void check_set(const Object& set) {
 void check_set_full(const Object& set) {
   SetChecker checker(set, set.ok_reads());
   checker.check(true);
-  // This checker accepts unread last adds, because a test that reads all the time need not read again at its end. If the test has
-  // made final reads, the checker demands that a read has followed every acknowledged add.
+  // This checker accepts unread last adds, because a test that reads all the time need not read
+  // again at its end. If the test has made final reads, the checker demands that a read has
+  // followed every acknowledged add.
   const auto is_final_read = [&](std::uint32_t index) { return set.at(index).is_final; };
-  if (!checker.decided_any() || std::ranges::any_of(set.operations, is_final_read)) doubt_unread(set, checker.loss());
+  if (!checker.decided_any() || std::ranges::any_of(set.operations, is_final_read))
+    doubt_unread(set, checker.loss());
 }
 
 }  // namespace faultline::messaging

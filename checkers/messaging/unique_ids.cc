@@ -19,7 +19,8 @@ void check_unique_ids(const Object& generator) {
     }
     generator.found(anomaly::duplicated_id, [&] {
       return Finding{.witness = {id.first, index},
-                     .sentence = say("{} and {} both got the id {}", op(id.first), op(index), generator.named(id.value))};
+                     .sentence = say("{} and {} both got the id {}", op(id.first), op(index),
+                                     generator.named(id.value))};
     });
   }
 

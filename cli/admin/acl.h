@@ -14,7 +14,8 @@ struct AclOptions {
 
   ClientOptions client;
   Action action = Action::list;
-  std::vector<std::string> principals;  // The principals, such as "User:alice", or "alice" for short.
+  /// The principals, such as "User:alice", or "alice" for short.
+  std::vector<std::string> principals;
   std::vector<std::string> hosts;
   std::vector<std::string> operations;
   std::vector<std::string> topics;

@@ -26,15 +26,18 @@ bool is_failure(const client::ClientResult<>& outcome) {
 
 }  // namespace
 
-ExitCode administer(std::string_view command, const ClientOptions& options,
-                    const std::function<client::ClientResult<ExitCode>(const Administration&)>& body) {
+ExitCode administer(
+    std::string_view command, const ClientOptions& options,
+    const std::function<client::ClientResult<ExitCode>(const Administration&)>& body) {
   ClientSession session(command, options);
   return session.run([&](Env& env) {
     client::Admin admin(env, session.cluster());
-    const client::ClientResult<ExitCode> done = body({admin, [&] { return session.deadline(env); }, env.clock, env.secrets});
+    const client::ClientResult<ExitCode> done =
+        body({admin, [&] { return session.deadline(env); }, env.clock, env.secrets});
     if (done) return *done;
     const ClientError& error = done.error();
-    if (error.is_transport() && error.transport == Errc::invalid_argument) return session.usage(error.transport.detail);
+    if (error.is_transport() && error.transport == Errc::invalid_argument)
+      return session.usage(error.transport.detail);
     if (error.is_transport() && error.transport == Errc::unsupported)
       return session.fail("the broker does not support this: " + error.transport.detail);
     return session.fail(error);
@@ -55,12 +58,13 @@ Result<TopicPartition> parse_partition(std::string_view text) {
   if (colon == 0 || colon == std::string_view::npos) {
     return Error(Errc::invalid_argument, fmt::format("expected TOPIC:PARTITION, got '{}'", text));
   }
-  const std::int32_t index = TRY(parse_number("a partition's number after the colon", text.substr(colon + 1)));
+  const std::int32_t index =
+      TRY(parse_number("a partition's number after the colon", text.substr(colon + 1)));
   return TopicPartition{std::string(text.substr(0, colon)), index};
 }
 
-client::ClientResult<std::set<TopicPartition>> named_partitions(const Administration& cluster,
-                                                                const std::vector<std::string>& names) {
+client::ClientResult<std::set<TopicPartition>> named_partitions(
+    const Administration& cluster, const std::vector<std::string>& names) {
   std::set<TopicPartition> partitions;
   for (const std::string& name : names) {
     if (name.find(':') != std::string::npos) {
@@ -73,15 +77,16 @@ client::ClientResult<std::set<TopicPartition>> named_partitions(const Administra
   return partitions;
 }
 
-client::ClientResult<std::set<TopicPartition>> existing_partitions(const Administration& cluster,
-                                                                   const std::vector<std::string>& names) {
+client::ClientResult<std::set<TopicPartition>> existing_partitions(
+    const Administration& cluster, const std::vector<std::string>& names) {
   std::set<TopicPartition> partitions = TRY(named_partitions(cluster, names));
   std::map<std::string, std::int32_t> highest;
   for (const TopicPartition& partition : partitions) highest[partition.topic] = partition.partition;
   for (const auto& [name, index] : highest) {
     const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
     if (!topic.partitions.contains(index)) {
-      return ClientError(protocol::ErrorCode::unknown_topic_or_partition, to_string(TopicPartition{name, index}));
+      return ClientError(protocol::ErrorCode::unknown_topic_or_partition,
+                         to_string(TopicPartition{name, index}));
     }
   }
   return partitions;
@@ -91,13 +96,15 @@ Result<std::vector<std::int32_t>> parse_brokers(std::string_view text) {
   std::vector<std::int32_t> brokers;
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find(',', begin), text.size());
-    brokers.push_back(TRY(parse_number("numbers of brokers, 1,2,3", text.substr(begin, end - begin))));
+    brokers.push_back(
+        TRY(parse_number("numbers of brokers, 1,2,3", text.substr(begin, end - begin))));
     begin = end + 1;
   }
   return brokers;
 }
 
-ExitCode print_outcomes(const client::PartitionOutcomes& outcomes, std::string_view well, bool json) {
+ExitCode print_outcomes(const client::PartitionOutcomes& outcomes, std::string_view well,
+                        bool json) {
   Table table({"TOPIC", "PARTITION", "OUTCOME"});
   ordered_json list = ordered_json::array();
   bool failed = false;
@@ -105,8 +112,10 @@ ExitCode print_outcomes(const client::PartitionOutcomes& outcomes, std::string_v
     failed = failed || is_failure(outcome);
     const std::string word = word_for(outcome, well);
     table.add({partition.topic, std::to_string(partition.partition), word});
-    list.push_back(
-        {{"topic", partition.topic}, {"partition", partition.partition}, {"ok", !is_failure(outcome)}, {"outcome", word}});
+    list.push_back({{"topic", partition.topic},
+                    {"partition", partition.partition},
+                    {"ok", !is_failure(outcome)},
+                    {"outcome", word}});
   }
   if (json) fmt::print("{}\n", reports::json_text(list, 2));
   if (!json && !outcomes.empty()) table.print();

@@ -36,13 +36,16 @@ Result<std::vector<ConfigChange>> parse_changes(const ConfigOptions& options) {
 }
 
 /// Returns the requested settings. Errors: invalid_argument if a requested setting does not exist.
-Result<std::vector<ConfigEntry>> choose(std::vector<ConfigEntry> entries, const std::vector<std::string>& wanted) {
+Result<std::vector<ConfigEntry>> choose(std::vector<ConfigEntry> entries,
+                                        const std::vector<std::string>& wanted) {
   for (const std::string& name : wanted) {
     if (std::ranges::none_of(entries, [&](const ConfigEntry& entry) { return entry.name == name; }))
       return Error(Errc::invalid_argument, "there is no setting '" + name + "'");
   }
   if (!wanted.empty())
-    std::erase_if(entries, [&](const ConfigEntry& entry) { return std::ranges::find(wanted, entry.name) == wanted.end(); });
+    std::erase_if(entries, [&](const ConfigEntry& entry) {
+      return std::ranges::find(wanted, entry.name) == wanted.end();
+    });
   return entries;
 }
 
@@ -50,15 +53,17 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
   ordered_json list = ordered_json::array();
   for (const ConfigEntry& entry : entries) {
     if (!json) {
-      fmt::print("{}={}{}\n", entry.name, entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
+      fmt::print("{}={}{}\n", entry.name,
+                 entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
       continue;
     }
-    list.push_back({{"name", entry.name},
-                    {"value", entry.value.has_value() ? ordered_json(*entry.value) : ordered_json()},
-                    {"default", entry.is_default},
-                    {"read_only", entry.read_only},
-                    {"sensitive", entry.sensitive}});
+    list.push_back(
+        {{"name", entry.name},
+         {"value", entry.value.has_value() ? ordered_json(*entry.value) : ordered_json()},
+         {"default", entry.is_default},
+         {"read_only", entry.read_only},
+         {"sensitive", entry.sensitive}});
   }
   if (json) fmt::print("{}\n", reports::json_text(list, 2));
   if (!json && entries.empty()) fmt::print(stderr, "nothing is set there\n");
@@ -67,16 +72,20 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
 }  // namespace
 
 ExitCode config(const ConfigOptions& options) {
-  return administer("config", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
-    const ConfigResource resource = TRY(parse_resource(options));
-    if (options.action == ConfigOptions::Action::get) {
-      print(TRY(choose(TRY(cluster.admin.describe_configs(resource, cluster.deadline())), options.settings)), options.json);
-      return ExitCode::ok;
-    }
-    TRY(cluster.admin.change_configs(resource, TRY(parse_changes(options)), cluster.deadline()));
-    fmt::print("changed {} {}\n", options.kind, options.name);
-    return ExitCode::ok;
-  });
+  return administer(
+      "config", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
+        const ConfigResource resource = TRY(parse_resource(options));
+        if (options.action == ConfigOptions::Action::get) {
+          print(TRY(choose(TRY(cluster.admin.describe_configs(resource, cluster.deadline())),
+                           options.settings)),
+                options.json);
+          return ExitCode::ok;
+        }
+        TRY(cluster.admin.change_configs(resource, TRY(parse_changes(options)),
+                                         cluster.deadline()));
+        fmt::print("changed {} {}\n", options.kind, options.name);
+        return ExitCode::ok;
+      });
 }
 
 }  // namespace faultline::cli

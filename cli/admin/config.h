@@ -16,7 +16,9 @@ struct ConfigOptions {
   Action action = Action::get;
   std::string kind;  // The kind of resource: "topic" or "broker".
   std::string name;  // A topic name, a broker id, or "default" for the settings of all brokers.
-  std::vector<std::string> settings;  // `set` takes NAME=VALUE pairs, and `unset` takes names. `get` shows only the named settings, or all settings if the list is empty.
+  /// `set` takes NAME=VALUE pairs, and `unset` takes names. `get` shows only the named settings, or
+  /// all settings if the list is empty.
+  std::vector<std::string> settings;
   bool json = false;
 };
 

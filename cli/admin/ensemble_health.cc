@@ -56,30 +56,34 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const std::string address = to_string(servers[i]);
     if (!summaries[i]) {
-      warnings.push_back(server_problem("unreachable_server",
-                                        fmt::format("{} does not respond: {}", address, to_string(summaries[i].error())),
-                                        "start it, or read its log"));
+      warnings.push_back(server_problem(
+          "unreachable_server",
+          fmt::format("{} does not respond: {}", address, to_string(summaries[i].error())),
+          "start it, or read its log"));
       continue;
     }
     ++seen.reached;
     const std::optional<std::string> mode = line_of(*summaries[i], "Mode: ");
     const std::optional<std::string> conflict = line_of(*summaries[i], "Other history: ");
-    if (const std::optional<std::string> id = line_of(*summaries[i], "History: ")) server_of_history.try_emplace(*id, address);
+    if (const std::optional<std::string> id = line_of(*summaries[i], "History: "))
+      server_of_history.try_emplace(*id, address);
     if (mode) ++seen.serving;
     if (mode == "leader" || mode == "standalone") leaders.push_back(address);
     if (conflict) seen.problems.push_back(health::other_history(*conflict));
     if (!mode && !conflict)
-      warnings.push_back(server_problem("server_not_serving", address + " serves no clients", "its /ready and its log say why"));
+      warnings.push_back(server_problem("server_not_serving", address + " serves no clients",
+                                        "its /ready and its log say why"));
   }
 
   if (server_of_history.size() > 1) {
-    seen.problems.push_back({"several_ensembles",
-                             health::Severity::critical,
-                             fmt::format("{} and {} belong to different ensembles", server_of_history.begin()->second,
-                                         server_of_history.rbegin()->second),
-                             "give the clients the addresses of one ensemble only",
-                             {},
-                             {}});
+    seen.problems.push_back(
+        {"several_ensembles",
+         health::Severity::critical,
+         fmt::format("{} and {} belong to different ensembles", server_of_history.begin()->second,
+                     server_of_history.rbegin()->second),
+         "give the clients the addresses of one ensemble only",
+         {},
+         {}});
   } else if (leaders.size() > 1) {
     seen.problems.push_back({"several_leaders",
                              health::Severity::critical,
@@ -89,12 +93,13 @@ EnsembleHealth check_ensemble(Env& env, const std::vector<Endpoint>& servers, Ti
                              {}});
   }
   if (seen.serving == 0) {
-    seen.problems.push_back({"no_server_serves",
-                             health::Severity::critical,
-                             "none of these servers serves clients",
-                             "start a majority of the servers; if it is lost for good, see `faultline recover --help`",
-                             {},
-                             {}});
+    seen.problems.push_back(
+        {"no_server_serves",
+         health::Severity::critical,
+         "none of these servers serves clients",
+         "start a majority of the servers; if it is lost for good, see `faultline recover --help`",
+         {},
+         {}});
   }
   std::ranges::move(warnings, std::back_inserter(seen.problems));
   return seen;

@@ -25,26 +25,30 @@ ClientResult<ExitCode> list_groups(const Administration& cluster, const GroupOpt
 
 ordered_json assignment_cell(const PartitionSet& partitions) {
   ordered_json topics = ordered_json::object();
-  for (const TopicPartition& partition : partitions) topics[partition.topic].push_back(partition.partition);
+  for (const TopicPartition& partition : partitions)
+    topics[partition.topic].push_back(partition.partition);
   return topics;
 }
 
 Listing member_listing(const GroupDescription& group) {
   Listing listing({"member", "instance", "client", "host", "epoch", "assignment", "target"});
   for (const GroupDescription::Member& member : group.members) {
-    listing.add({member.id, cell_of(member.instance_id), member.client_id, member.host, cell_of(member.epoch),
-                 assignment_cell(member.assignment), member.target ? assignment_cell(*member.target) : ordered_json()});
+    listing.add({member.id, cell_of(member.instance_id), member.client_id, member.host,
+                 cell_of(member.epoch), assignment_cell(member.assignment),
+                 member.target ? assignment_cell(*member.target) : ordered_json()});
   }
   return listing;
 }
 
 /// Skips partitions without a leader, because waiting for a leader would leave no time for the
 /// other partitions.
-ClientResult<Offsets> reachable_ends(const Administration& cluster, const PartitionSet& partitions) {
+ClientResult<Offsets> reachable_ends(const Administration& cluster,
+                                     const PartitionSet& partitions) {
   std::map<TopicPartition, std::int64_t> wanted;
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
     for (const auto& [index, partition] : topic.partitions) {
-      if (partition.leader >= 0 && partitions.contains({name, index})) wanted[{name, index}] = latest_offset;
+      if (partition.leader >= 0 && partitions.contains({name, index}))
+        wanted[{name, index}] = latest_offset;
     }
   }
   Offsets ends;
@@ -56,7 +60,8 @@ ClientResult<Offsets> reachable_ends(const Administration& cluster, const Partit
 
 /// Returns a row for each partition that is assigned or has an offset. The end and the lag are null
 /// if the partition's leader does not respond.
-ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDescription& group, const Offsets& committed) {
+ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDescription& group,
+                                  const Offsets& committed) {
   std::map<TopicPartition, std::string> owners;
   PartitionSet partitions;
   for (const auto& [partition, offset] : committed) partitions.insert(partition);
@@ -74,8 +79,8 @@ ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDesc
     if (ends.contains(partition) && committed.contains(partition)) {
       lag = std::max<std::int64_t>(ends.at(partition) - committed.at(partition), 0);
     }
-    listing.add({partition.topic, partition.partition, cell_of(committed, partition), cell_of(ends, partition), lag,
-                 cell_of(owners, partition)});
+    listing.add({partition.topic, partition.partition, cell_of(committed, partition),
+                 cell_of(ends, partition), lag, cell_of(owners, partition)});
   }
   return listing;
 }
@@ -99,8 +104,8 @@ ClientResult<ExitCode> describe_group(const Administration& cluster, const Group
   const Listing offsets = TRY(lag_listing(cluster, group, committed));
   const GroupSummary& summary = group.summary;
   Listing head({"group", "type", "protocol", "state", "coordinator", "assignor", "epoch", "lag"});
-  head.add({options.group, summary.type, summary.protocol_type, summary.state, summary.coordinator, group.assignor,
-            cell_of(group.epoch), total_lag(offsets)});
+  head.add({options.group, summary.type, summary.protocol_type, summary.state, summary.coordinator,
+            group.assignor, cell_of(group.epoch), total_lag(offsets)});
   head.print_with({{"members", member_listing(group)}, {"offsets", offsets}}, options.json);
   return ExitCode::ok;
 }
@@ -109,7 +114,8 @@ ClientResult<ExitCode> delete_group(const Administration& cluster, const GroupOp
   GroupAdmin groups(cluster.admin);
   if (!options.partitions.empty()) {
     const PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
-    const PartitionOutcomes outcomes = TRY(groups.remove_offsets(options.group, partitions, cluster.deadline()));
+    const PartitionOutcomes outcomes =
+        TRY(groups.remove_offsets(options.group, partitions, cluster.deadline()));
     return print_outcomes(outcomes, "offset deleted", options.json);
   }
   TRY(groups.remove(options.group, cluster.deadline()));
@@ -122,15 +128,18 @@ ClientResult<ExitCode> delete_group(const Administration& cluster, const GroupOp
 }  // namespace
 
 ExitCode group_command(const GroupOptions& options) {
-  return administer("group", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
-    switch (options.action) {
-      case GroupOptions::Action::list: return list_groups(cluster, options);
-      case GroupOptions::Action::describe: return describe_group(cluster, options);
-      case GroupOptions::Action::reset_offsets: return reset_offsets(cluster, options);
-      case GroupOptions::Action::remove: return delete_group(cluster, options);
-    }
-    return ExitCode::internal;
-  });
+  return administer("group", options.client,
+                    [&](const Administration& cluster) -> ClientResult<ExitCode> {
+                      switch (options.action) {
+                        case GroupOptions::Action::list: return list_groups(cluster, options);
+                        case GroupOptions::Action::describe:
+                          return describe_group(cluster, options);
+                        case GroupOptions::Action::reset_offsets:
+                          return reset_offsets(cluster, options);
+                        case GroupOptions::Action::remove: return delete_group(cluster, options);
+                      }
+                      return ExitCode::internal;
+                    });
 }
 
 }  // namespace faultline::cli

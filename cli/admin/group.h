@@ -26,7 +26,7 @@ struct GroupOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string group;
-  std::string state;  // `list` shows only the groups in this state.
+  std::string state;                    // `list` shows only the groups in this state.
   std::vector<std::string> partitions;  // Each element is TOPIC or TOPIC:PARTITION.
   ResetTarget target;
   bool execute = false;  // If this is false, reset-offsets only shows what it would do.

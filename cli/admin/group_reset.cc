@@ -24,13 +24,15 @@ std::optional<std::int64_t> parse_datetime(const std::string& text) {
   std::int64_t fraction_ms = 0;
   if (*rest == '.') {
     std::int64_t unit = 100;
-    for (++rest; *rest >= '0' && *rest <= '9'; ++rest, unit /= 10) fraction_ms += (*rest - '0') * unit;
+    for (++rest; *rest >= '0' && *rest <= '9'; ++rest, unit /= 10)
+      fraction_ms += (*rest - '0') * unit;
   }
   if (*rest != '\0') rest = strptime(rest, "%z", &parts);
   if (rest == nullptr || *rest != '\0') return std::nullopt;
   std::tm normalised = parts;
   const std::int64_t seconds = timegm(&normalised) - parts.tm_gmtoff;
-  if (normalised.tm_mday != parts.tm_mday) return std::nullopt;  // Reject a date that does not exist, such as 30 February.
+  // Reject a date that does not exist, such as 30 February.
+  if (normalised.tm_mday != parts.tm_mday) return std::nullopt;
   return seconds * 1000 + fraction_ms;
 }
 
@@ -39,17 +41,22 @@ std::optional<std::int64_t> parse_datetime(const std::string& text) {
 Result<std::int64_t> timestamp_of(const ResetTarget& target, WallTime now) {
   if (target.datetime) {
     if (const auto time = parse_datetime(*target.datetime)) return std::max<std::int64_t>(*time, 0);
-    return Error(Errc::invalid_argument, fmt::format("expected a time like 2026-01-31T12:00:00Z, got '{}'", *target.datetime));
+    return Error(
+        Errc::invalid_argument,
+        fmt::format("expected a time like 2026-01-31T12:00:00Z, got '{}'", *target.datetime));
   }
   if (target.duration) {
     if (const auto duration = harness::parse_duration(*target.duration))
       return std::max<std::int64_t>(to_unix_ms(now - *duration), 0);
-    return Error(Errc::invalid_argument, fmt::format("expected a duration like 90s, 15m or 2h, got '{}'", *target.duration));
+    return Error(
+        Errc::invalid_argument,
+        fmt::format("expected a duration like 90s, 15m or 2h, got '{}'", *target.duration));
   }
   return target.earliest ? earliest_offset : latest_offset;
 }
 
-ClientResult<Offsets> offsets_at(const Administration& cluster, const PartitionSet& partitions, std::int64_t timestamp) {
+ClientResult<Offsets> offsets_at(const Administration& cluster, const PartitionSet& partitions,
+                                 std::int64_t timestamp) {
   Offsets offsets;
   for (const TopicPartition& partition : partitions) offsets[partition] = timestamp;
   for (const auto& [partition, found] : TRY(cluster.admin.offsets(offsets, cluster.deadline()))) {
@@ -59,13 +66,14 @@ ClientResult<Offsets> offsets_at(const Administration& cluster, const PartitionS
   return offsets;
 }
 
-ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptions& options, std::int64_t timestamp,
-                                 const Offsets& committed) {
+ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptions& options,
+                                 std::int64_t timestamp, const Offsets& committed) {
   PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
   if (options.partitions.empty()) {
     for (const auto& [partition, offset] : committed) partitions.insert(partition);
   }
-  if (partitions.empty()) return Error(Errc::invalid_argument, "the group has no offsets: name a topic with --topic");
+  if (partitions.empty())
+    return Error(Errc::invalid_argument, "the group has no offsets: name a topic with --topic");
 
   const Offsets starts = TRY(offsets_at(cluster, partitions, earliest_offset));
   const Offsets ends = TRY(offsets_at(cluster, partitions, latest_offset));
@@ -78,8 +86,10 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
     if (options.target.shift) {
       const auto old = committed.find(partition);
       if (old == committed.end())
-        return Error(Errc::invalid_argument, "the group has no offset to shift for " + to_string(partition));
-      offset = old->second + std::min(*options.target.shift, end - old->second);  // This sum cannot overflow.
+        return Error(Errc::invalid_argument,
+                     "the group has no offset to shift for " + to_string(partition));
+      // This sum cannot overflow.
+      offset = old->second + std::min(*options.target.shift, end - old->second);
     }
     offset = std::max(starts.at(partition), std::min(offset, end));
   }
@@ -91,7 +101,8 @@ ClientResult<> require_no_members(GroupAdmin& groups, const std::string& id, Tim
   const ClientResult<GroupDescription> group = groups.describe(id, deadline);
   if (!group && group.error().code != protocol::ErrorCode::group_id_not_found) return group.error();
   if (group && !group->members.empty())
-    return ClientError(protocol::ErrorCode::non_empty_group, "stop the members of " + id + " first");
+    return ClientError(protocol::ErrorCode::non_empty_group,
+                       "stop the members of " + id + " first");
   return {};
 }
 
@@ -109,7 +120,8 @@ ClientResult<ExitCode> reset_offsets(const Administration& cluster, const GroupO
     listing.add({partition.topic, partition.partition, cell_of(committed, partition), offset});
   listing.print(options.json);
   std::fflush(stdout);
-  if (!options.execute) fmt::print(stderr, "nothing was changed: --execute commits these offsets\n");
+  if (!options.execute)
+    fmt::print(stderr, "nothing was changed: --execute commits these offsets\n");
   return ExitCode::ok;
 }
 

@@ -7,7 +7,9 @@
 
 namespace faultline::cli {
 
-/// Prints old and new offsets, and commits the new ones if `options.execute`. They always lie within their logs.
-client::ClientResult<ExitCode> reset_offsets(const Administration& cluster, const GroupOptions& options);
+/// Prints old and new offsets, and commits the new ones if `options.execute`. They always lie
+/// within their logs.
+client::ClientResult<ExitCode> reset_offsets(const Administration& cluster,
+                                             const GroupOptions& options);
 
 }  // namespace faultline::cli

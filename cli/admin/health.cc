@@ -39,13 +39,15 @@ std::vector<std::string> partition_names(const health::Problem& problem) {
 
 /// The data that the command prints.
 struct HealthReport {
-  std::vector<std::pair<std::string_view, std::size_t>> counts;  // The name and the count of each kind of object that was observed.
+  // The name and the count of each kind of object that was observed.
+  std::vector<std::pair<std::string_view, std::size_t>> counts;
   std::vector<health::Problem> problems;
   std::map<std::string, std::string> not_checked;
   std::vector<health::Advice> advice{};
 };
 
-void print_entry(std::string_view label, const std::string& what, std::vector<std::string> names, const std::string& remedy) {
+void print_entry(std::string_view label, const std::string& what, std::vector<std::string> names,
+                 const std::string& remedy) {
   constexpr std::size_t names_max = 5;
   if (names.size() > names_max) {
     const std::size_t more = names.size() - names_max;
@@ -65,10 +67,13 @@ void print_health(const HealthReport& report) {
              report.advice.empty() ? "" : fmt::format(", risks {}", report.advice.size()));
 
   for (const health::Problem& problem : report.problems)
-    print_entry(severity_word(problem.severity), problem.what, partition_names(problem), problem.remedy);
-  for (const health::Advice& advice : report.advice) print_entry("advice", advice.what, advice.topics, advice.remedy);
+    print_entry(severity_word(problem.severity), problem.what, partition_names(problem),
+                problem.remedy);
+  for (const health::Advice& advice : report.advice)
+    print_entry("advice", advice.what, advice.topics, advice.remedy);
   if (!report.not_checked.empty()) fmt::print("\n");
-  for (const auto& [check, why] : report.not_checked) fmt::print("not checked: {} ({})\n", check, why);
+  for (const auto& [check, why] : report.not_checked)
+    fmt::print("not checked: {} ({})\n", check, why);
 }
 
 void print_health_json(const HealthReport& report) {
@@ -85,22 +90,29 @@ void print_health_json(const HealthReport& report) {
   }
   json["advice"] = nlohmann::ordered_json::array();
   for (const health::Advice& advice : report.advice)
-    json["advice"].push_back({{"id", advice.id}, {"what", advice.what}, {"remedy", advice.remedy}, {"topics", advice.topics}});
+    json["advice"].push_back({{"id", advice.id},
+                              {"what", advice.what},
+                              {"remedy", advice.remedy},
+                              {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
   fmt::print("{}\n", reports::json_text(json, 2));
 }
 
-std::vector<reports::TestCase> health_cases(const HealthOptions& options, const HealthReport& report) {
+std::vector<reports::TestCase> health_cases(const HealthOptions& options,
+                                            const HealthReport& report) {
   using Status = reports::TestCase::Status;
   std::vector<reports::TestCase> cases;
   for (const health::Problem& problem : report.problems)
-    cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id), problem.what, problem.remedy});
+    cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id),
+                     problem.what, problem.remedy});
   if (cases.empty()) cases.push_back({.name = "problems"});
 
   const Status of_advice = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
-    const std::string details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
-    cases.push_back({std::string(advice.id), "", of_advice, std::string(advice.id), advice.what, details});
+    const std::string details =
+        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.remedy);
+    cases.push_back(
+        {std::string(advice.id), "", of_advice, std::string(advice.id), advice.what, details});
   }
   return cases;
 }
@@ -108,24 +120,29 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options, const 
 ExitCode conclude_health(const HealthOptions& options, const HealthReport& report) {
   (options.json ? print_health_json : print_health)(report);
   const bool fails = !report.problems.empty() || (options.is_strict && !report.advice.empty());
-  return tell_ci(options.ci, "health", health_cases(options, report), 0, fails ? ExitCode::failed : ExitCode::ok);
+  return tell_ci(options.ci, "health", health_cases(options, report), 0,
+                 fails ? ExitCode::failed : ExitCode::ok);
 }
 
 ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
-  fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2) : "unknown: " + why);
-  const reports::TestCase only{.name = "problems", .status = reports::TestCase::Status::error, .message = why};
+  fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2)
+                                  : "unknown: " + why);
+  const reports::TestCase only{
+      .name = "problems", .status = reports::TestCase::Status::error, .message = why};
   return tell_ci(options.ci, "health", std::span(&only, 1), 0, ExitCode::no_verdict);
 }
 
 ExitCode check_cluster_health(const HealthOptions& options, ClientSession& session, Env& env) {
   client::Admin admin(env, session.cluster());
-  const client::ClientResult<health::Observation> seen = health::observe(admin, [&] { return session.deadline(env); });
+  const client::ClientResult<health::Observation> seen =
+      health::observe(admin, [&] { return session.deadline(env); });
 
   // The quorum leader reports the nodes whose history differs from its own. If there is no leader,
   // each bootstrap server is asked directly.
   const bool has_leader = seen && (!seen->quorum || seen->quorum->leader >= 0);
   HealthReport report;
-  if (!has_leader) report.problems = health::find_left_out(env, session.cluster(), session.deadline(env));
+  if (!has_leader)
+    report.problems = health::find_left_out(env, session.cluster(), session.deadline(env));
 
   if (seen) {
     std::ranges::move(health::diagnose(*seen), std::back_inserter(report.problems));
@@ -137,7 +154,8 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
     return conclude_health(options, report);
   }
 
-  const std::string brokers = options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
+  const std::string brokers =
+      options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
   const std::string why = fmt::format("no metadata from {}: {}", brokers, to_string(seen.error()));
   if (report.problems.empty()) return health_is_unknown(options, why);
   report.counts = {{"brokers", 0}, {"topics", 0}, {"partitions", 0}};
@@ -149,9 +167,10 @@ ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& sess
   const std::vector<Endpoint>& servers = session.cluster().bootstrap;
   EnsembleHealth seen = check_ensemble(env, servers, session.deadline(env));
   if (seen.reached == 0) return health_is_unknown(options, seen.problems.back().what);
-  return conclude_health(options, {{{"servers", servers.size()}, {"serving", seen.serving}},
-                                   std::move(seen.problems),
-                                   {{"free space, and servers that were not named", "`srvr` does not report them"}}});
+  return conclude_health(
+      options, {{{"servers", servers.size()}, {"serving", seen.serving}},
+                std::move(seen.problems),
+                {{"free space, and servers that were not named", "`srvr` does not report them"}}});
 }
 
 }  // namespace
@@ -162,7 +181,8 @@ ExitCode check_health(const HealthOptions& options) {
   if (!options.zookeeper.empty()) client.bootstrap = options.zookeeper;
   ClientSession session("health", client);
   return session.run([&](Env& env) {
-    return options.zookeeper.empty() ? check_cluster_health(options, session, env) : check_ensemble_health(options, session, env);
+    return options.zookeeper.empty() ? check_cluster_health(options, session, env)
+                                     : check_ensemble_health(options, session, env);
   });
 }
 

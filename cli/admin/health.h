@@ -1,4 +1,5 @@
-// `faultline health`: what is wrong with a cluster, and what to do about it. The rules are in broker/health.
+// `faultline health`: what is wrong with a cluster, and what to do about it. The rules are in
+// broker/health.
 #pragma once
 
 #include "cli/client/client_session.h"
@@ -8,7 +9,8 @@ namespace faultline::cli {
 
 struct HealthOptions {
   ClientOptions client;
-  std::string zookeeper;  // The ZooKeeper servers (HOST:PORT,...) to check instead of a Kafka cluster.
+  /// The ZooKeeper servers (HOST:PORT,...) to check instead of a Kafka cluster.
+  std::string zookeeper;
   bool is_strict = false;  // If true, advice also affects the exit status.
   bool json = false;
   CiOptions ci;

@@ -11,7 +11,8 @@ namespace faultline::cli {
 struct LeadersOptions {
   ClientOptions client;
   bool unclean = false;  // If false, the preferred leaders are elected.
-  std::vector<std::string> partitions;  // Each item is TOPIC or TOPIC:PARTITION. An empty list selects all partitions.
+  /// Each item is TOPIC or TOPIC:PARTITION. An empty list selects all partitions.
+  std::vector<std::string> partitions;
   bool json = false;
 };
 

@@ -22,7 +22,8 @@ std::string cell_text(const ordered_json& cell) {
   }
   std::vector<std::string> parts;
   for (const auto& item : cell.items()) {
-    parts.push_back((cell.is_object() ? cell_text(item.key()) + ":" : "") + cell_text(item.value()));
+    parts.push_back((cell.is_object() ? cell_text(item.key()) + ":" : "") +
+                    cell_text(item.value()));
   }
   return fmt::format("{}", fmt::join(parts, cell.is_object() ? " " : ","));
 }
@@ -39,7 +40,9 @@ void Listing::print(bool json) const {
   if (json) return fmt::print("{}\n", reports::json_text(rows_, 2));
   std::vector<std::string> heads = keys_;
   for (std::string& head : heads) {
-    for (char& letter : head) letter = letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+    for (char& letter : head)
+      letter =
+          letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   }
   Table table(std::move(heads));
   for (const ordered_json& row : rows_) {
@@ -50,7 +53,8 @@ void Listing::print(bool json) const {
   table.print();
 }
 
-void Listing::print_with(const std::vector<std::pair<std::string, Listing>>& details, bool json) const {
+void Listing::print_with(const std::vector<std::pair<std::string, Listing>>& details,
+                         bool json) const {
   ENSURE(rows_.size() == 1);
   if (json) {
     ordered_json whole = rows_.front();

@@ -1,7 +1,9 @@
-// Listing: rows that are put together once, and printed as a table for people or as JSON for programs.
+// Listing: rows that are put together once, and printed as a table for people or as JSON for
+// programs.
 //
-// Group ids, client ids and the like are chosen by clients. A table shows their control characters escaped, so that they cannot
-// steer the operator's terminal, and both forms replace bytes that are not UTF-8.
+// Group ids, client ids and the like are chosen by clients. A table shows their control characters
+// escaped, so that they cannot steer the operator's terminal, and both forms replace bytes that are
+// not UTF-8.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -15,10 +15,13 @@ namespace {
 using namespace client;
 using nlohmann::ordered_json;
 
-std::string number_or_dash(std::int64_t number) { return number < 0 ? "-" : std::to_string(number); }
+std::string number_or_dash(std::int64_t number) {
+  return number < 0 ? "-" : std::to_string(number);
+}
 
 void print_table(const QuorumDescription& quorum) {
-  fmt::print("leader {} epoch {} high watermark {}\n", number_or_dash(quorum.leader), quorum.leader_epoch, quorum.high_watermark);
+  fmt::print("leader {} epoch {} high watermark {}\n", number_or_dash(quorum.leader),
+             quorum.leader_epoch, quorum.high_watermark);
   Table table({"NODE", "ROLE", "LOG END", "LAG", "DIRECTORY", "LISTENER"});
   const auto end_of_leader = [&]() -> std::int64_t {
     const auto found = std::ranges::find(quorum.voters, quorum.leader, &QuorumReplica::id);
@@ -27,25 +30,31 @@ void print_table(const QuorumDescription& quorum) {
   const auto add = [&](const QuorumReplica& replica, std::string_view role) {
     const bool known = end_of_leader >= 0 && replica.log_end_offset >= 0;
     const auto endpoint = quorum.endpoints.find(replica.id);
-    table.add({std::to_string(replica.id), std::string(role), number_or_dash(replica.log_end_offset),
-               known ? std::to_string(end_of_leader - replica.log_end_offset) : "-", to_string(replica.directory),
+    table.add({std::to_string(replica.id), std::string(role),
+               number_or_dash(replica.log_end_offset),
+               known ? std::to_string(end_of_leader - replica.log_end_offset) : "-",
+               to_string(replica.directory),
                endpoint == quorum.endpoints.end() ? "-" : to_string(endpoint->second)});
   };
-  for (const QuorumReplica& voter : quorum.voters) add(voter, voter.id == quorum.leader ? "leader" : "voter");
+  for (const QuorumReplica& voter : quorum.voters)
+    add(voter, voter.id == quorum.leader ? "leader" : "voter");
   for (const QuorumReplica& observer : quorum.observers) add(observer, "observer");
   table.print();
 }
 
-ordered_json json_of(const std::vector<QuorumReplica>& replicas, const std::map<std::int32_t, Endpoint>& endpoints) {
+ordered_json json_of(const std::vector<QuorumReplica>& replicas,
+                     const std::map<std::int32_t, Endpoint>& endpoints) {
   ordered_json list = ordered_json::array();
   for (const QuorumReplica& replica : replicas) {
     const auto endpoint = endpoints.find(replica.id);
-    list.push_back({{"node", replica.id},
-                    {"directory", to_string(replica.directory)},
-                    {"log_end_offset", replica.log_end_offset},
-                    {"last_fetch_ms", replica.last_fetch_ms},
-                    {"last_caught_up_ms", replica.last_caught_up_ms},
-                    {"listener", endpoint == endpoints.end() ? ordered_json() : ordered_json(to_string(endpoint->second))}});
+    list.push_back(
+        {{"node", replica.id},
+         {"directory", to_string(replica.directory)},
+         {"log_end_offset", replica.log_end_offset},
+         {"last_fetch_ms", replica.last_fetch_ms},
+         {"last_caught_up_ms", replica.last_caught_up_ms},
+         {"listener", endpoint == endpoints.end() ? ordered_json()
+                                                  : ordered_json(to_string(endpoint->second))}});
   }
   return list;
 }
@@ -62,16 +71,19 @@ void print_json(const QuorumDescription& quorum) {
 /// Returns the directory id that the user gave, or else the node's directory id in `replicas`. If
 /// the node has several, the most recently active directory is chosen, because the lost directory
 /// of a voter that was just removed is still listed as an observer.
-ClientResult<Uuid> directory_of(const QuorumOptions& options, const std::vector<QuorumReplica>& replicas, std::string_view role) {
+ClientResult<Uuid> directory_of(const QuorumOptions& options,
+                                const std::vector<QuorumReplica>& replicas, std::string_view role) {
   if (!options.directory.empty()) {
     const Result<Uuid> given = parse_uuid(options.directory);
     if (!given) return Error(Errc::invalid_argument, "--directory: " + given.error().detail);
     return *given;
   }
-  const auto found = std::ranges::max_element(
-      replicas, {}, [&](const QuorumReplica& replica) { return std::pair(replica.id == options.node, replica.last_fetch_ms); });
+  const auto found = std::ranges::max_element(replicas, {}, [&](const QuorumReplica& replica) {
+    return std::pair(replica.id == options.node, replica.last_fetch_ms);
+  });
   if (found == replicas.end() || found->id != options.node)
-    return ClientError(protocol::ErrorCode::voter_not_found, fmt::format("node {} is no {} of the quorum", options.node, role));
+    return ClientError(protocol::ErrorCode::voter_not_found,
+                       fmt::format("node {} is no {} of the quorum", options.node, role));
   return found->directory;
 }
 
@@ -106,14 +118,15 @@ ClientResult<ExitCode> describe(const QuorumOptions& options, const Administrati
 }  // namespace
 
 ExitCode quorum(const QuorumOptions& options) {
-  return administer("quorum", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
-    switch (options.action) {
-      case QuorumOptions::Action::describe: return describe(options, cluster);
-      case QuorumOptions::Action::add: return add(options, cluster);
-      case QuorumOptions::Action::remove: return remove(options, cluster);
-    }
-    return ExitCode::internal;
-  });
+  return administer("quorum", options.client,
+                    [&](const Administration& cluster) -> ClientResult<ExitCode> {
+                      switch (options.action) {
+                        case QuorumOptions::Action::describe: return describe(options, cluster);
+                        case QuorumOptions::Action::add: return add(options, cluster);
+                        case QuorumOptions::Action::remove: return remove(options, cluster);
+                      }
+                      return ExitCode::internal;
+                    });
 }
 
 }  // namespace faultline::cli

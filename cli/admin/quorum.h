@@ -14,7 +14,7 @@ struct QuorumOptions {
   ClientOptions client;
   Action action = Action::describe;
   std::int32_t node = -1;
-  std::string listener;  // The HOST:PORT of the new voter's controller listener, for `add`.
+  std::string listener;   // The HOST:PORT of the new voter's controller listener, for `add`.
   std::string directory;  // If empty, the directory id that the quorum knows is used.
   bool json = false;
 };

@@ -29,7 +29,8 @@ QuotaEntityParts quota_entity_of(const QuotaOptions& options) {
 Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const QuotaOptions& options) {
   protocol::AlterClientQuotasRequest::Entry changes{quota_entity_of(options), {}};
   if (changes.entity.empty())
-    return Error(Errc::invalid_argument, "say whose quota it is, with --user, --client-id, --ip or one of their defaults");
+    return Error(Errc::invalid_argument,
+                 "say whose quota it is, with --user, --client-id, --ip or one of their defaults");
   for (const std::string& text : options.quotas) {
     if (options.action == QuotaOptions::Action::remove) {
       changes.ops.push_back({text, 0, true});
@@ -37,7 +38,9 @@ Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const Quot
     }
     auto [key, value] = TRY(parse_setting(text));
     const std::optional<double> number = decimal_value(value);
-    if (!number) return Error(Errc::invalid_argument, fmt::format("{}: expected a number, got '{}'", key, value));
+    if (!number)
+      return Error(Errc::invalid_argument,
+                   fmt::format("{}: expected a number, got '{}'", key, value));
     changes.ops.push_back({std::move(key), *number, false});
   }
   return changes;
@@ -52,15 +55,18 @@ nlohmann::ordered_json quota_name_cell(const QuotaEntityParts& entity, std::stri
 }
 
 nlohmann::ordered_json quota_value_cell(double value) {
-  if (value == std::floor(value) && std::abs(value) < 0x1p63) return static_cast<std::int64_t>(value);
+  if (value == std::floor(value) && std::abs(value) < 0x1p63)
+    return static_cast<std::int64_t>(value);
   return value;
 }
 
-void print_quotas(const std::vector<protocol::DescribeClientQuotasResponse::Entry>& entries, bool json) {
+void print_quotas(const std::vector<protocol::DescribeClientQuotasResponse::Entry>& entries,
+                  bool json) {
   Listing listing({"user", "client_id", "ip", "quota", "value"});
   for (const auto& [entity, values] : entries) {
     for (const auto& [key, value] : values) {
-      listing.add({quota_name_cell(entity, protocol::user_entity), quota_name_cell(entity, protocol::client_id_entity),
+      listing.add({quota_name_cell(entity, protocol::user_entity),
+                   quota_name_cell(entity, protocol::client_id_entity),
                    quota_name_cell(entity, protocol::ip_entity), key, quota_value_cell(value)});
     }
   }
@@ -70,17 +76,21 @@ void print_quotas(const std::vector<protocol::DescribeClientQuotasResponse::Entr
 }  // namespace
 
 ExitCode quota_command(const QuotaOptions& options) {
-  return administer("quota", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
-    client::QuotaAdmin admin(cluster.admin);
-    if (options.action == QuotaOptions::Action::describe) {
-      print_quotas(TRY(admin.describe(quota_entity_of(options), cluster.deadline())), options.json);
-      return ExitCode::ok;
-    }
-    TRY(admin.alter(TRY(parse_quota_changes(options)), cluster.deadline()));
-    for (const std::string& text : options.quotas)
-      fmt::print("{} {}\n", options.action == QuotaOptions::Action::set ? "set" : "removed", text);
-    return ExitCode::ok;
-  });
+  return administer(
+      "quota", options.client,
+      [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
+        client::QuotaAdmin admin(cluster.admin);
+        if (options.action == QuotaOptions::Action::describe) {
+          print_quotas(TRY(admin.describe(quota_entity_of(options), cluster.deadline())),
+                       options.json);
+          return ExitCode::ok;
+        }
+        TRY(admin.alter(TRY(parse_quota_changes(options)), cluster.deadline()));
+        for (const std::string& text : options.quotas)
+          fmt::print("{} {}\n", options.action == QuotaOptions::Action::set ? "set" : "removed",
+                     text);
+        return ExitCode::ok;
+      });
 }
 
 }  // namespace faultline::cli

@@ -26,15 +26,19 @@ Result<Targets> read_plan(const std::string& path) {
   if (!file) return Error(Errc::invalid_argument, "cannot read " + path);
 
   const ordered_json plan = ordered_json::parse(file, nullptr, false);
-  const auto wrong = [&](std::string_view what) { return Error(Errc::invalid_argument, fmt::format("{}: {}", path, what)); };
+  const auto wrong = [&](std::string_view what) {
+    return Error(Errc::invalid_argument, fmt::format("{}: {}", path, what));
+  };
   if (plan.is_discarded() || !plan.is_object()) return wrong("not a JSON object");
   const auto partitions = plan.find("partitions");
-  if (partitions == plan.end() || !partitions->is_array()) return wrong("expected a list 'partitions'");
+  if (partitions == plan.end() || !partitions->is_array())
+    return wrong("expected a list 'partitions'");
 
   Targets targets;
   for (const ordered_json& move : *partitions) {
     try {
-      TopicPartition partition{move.at("topic").get<std::string>(), move.at("partition").get<std::int32_t>()};
+      TopicPartition partition{move.at("topic").get<std::string>(),
+                               move.at("partition").get<std::int32_t>()};
       if (!targets.emplace(partition, move.at("replicas").get<std::vector<std::int32_t>>()).second)
         return wrong(to_string(partition) + " is listed twice");
     } catch (const nlohmann::json::exception& error) {
@@ -48,7 +52,8 @@ Result<Targets> read_plan(const std::string& path) {
 Result<std::pair<TopicPartition, std::vector<std::int32_t>>> parse_move(const std::string& text) {
   const std::size_t equals = text.rfind('=');
   if (equals == std::string::npos)
-    return Error(Errc::invalid_argument, fmt::format("expected TOPIC:PARTITION=BROKER,BROKER, got '{}'", text));
+    return Error(Errc::invalid_argument,
+                 fmt::format("expected TOPIC:PARTITION=BROKER,BROKER, got '{}'", text));
   return std::pair(TRY(parse_partition(std::string_view(text).substr(0, equals))),
                    TRY(parse_brokers(std::string_view(text).substr(equals + 1))));
 }
@@ -72,18 +77,22 @@ Result<Targets> targets_of(const ReassignOptions& options) {
 
 ClientResult<ExitCode> start(const ReassignOptions& options, const Administration& cluster) {
   const Targets targets = TRY(targets_of(options));
-  if (targets.empty()) return Error(Errc::invalid_argument, "nothing to move: name moves or a --plan");
-  return print_outcomes(TRY(cluster.admin.alter_reassignments(targets, cluster.deadline())), "begun", options.json);
+  if (targets.empty())
+    return Error(Errc::invalid_argument, "nothing to move: name moves or a --plan");
+  return print_outcomes(TRY(cluster.admin.alter_reassignments(targets, cluster.deadline())),
+                        "begun", options.json);
 }
 
 ClientResult<ExitCode> cancel(const ReassignOptions& options, const Administration& cluster) {
   Targets targets = TRY(targets_of(options));
   if (options.plan.empty() && options.moves.empty()) {
-    for (const auto& [partition, move] : TRY(cluster.admin.list_reassignments(cluster.deadline()))) targets[partition].reset();
+    for (const auto& [partition, move] : TRY(cluster.admin.list_reassignments(cluster.deadline())))
+      targets[partition].reset();
   }
   if (targets.empty() && !options.json) fmt::print("nothing is being moved\n");
   if (targets.empty()) return print_outcomes({}, "", options.json);
-  return print_outcomes(TRY(cluster.admin.alter_reassignments(targets, cluster.deadline())), "cancelled", options.json);
+  return print_outcomes(TRY(cluster.admin.alter_reassignments(targets, cluster.deadline())),
+                        "cancelled", options.json);
 }
 
 ClientResult<ExitCode> status(const ReassignOptions& options, const Administration& cluster) {
@@ -92,8 +101,10 @@ ClientResult<ExitCode> status(const ReassignOptions& options, const Administrati
   Table table({"TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING"});
   ordered_json list = ordered_json::array();
   for (const auto& [partition, move] : moves) {
-    table.add({partition.topic, std::to_string(partition.partition), fmt::format("{}", fmt::join(move.replicas, ",")),
-               fmt::format("{}", fmt::join(move.adding, ",")), fmt::format("{}", fmt::join(move.removing, ","))});
+    table.add({partition.topic, std::to_string(partition.partition),
+               fmt::format("{}", fmt::join(move.replicas, ",")),
+               fmt::format("{}", fmt::join(move.adding, ",")),
+               fmt::format("{}", fmt::join(move.removing, ","))});
     list.push_back({{"topic", partition.topic},
                     {"partition", partition.partition},
                     {"replicas", move.replicas},
@@ -114,20 +125,22 @@ ClientResult<ExitCode> status(const ReassignOptions& options, const Administrati
 }  // namespace
 
 ExitCode reassign(const ReassignOptions& options) {
-  return administer("reassign", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
-    switch (options.action) {
-      case ReassignOptions::Action::start: return start(options, cluster);
-      case ReassignOptions::Action::status: return status(options, cluster);
-      case ReassignOptions::Action::cancel: return cancel(options, cluster);
-      case ReassignOptions::Action::wait:
-        TRY(finish_moves(cluster));
-        fmt::print("nothing is being moved, and no replica is throttled\n");
-        return ExitCode::ok;
-      case ReassignOptions::Action::balance:
-      case ReassignOptions::Action::drain: return reassign_by_plan(options, cluster);
-    }
-    return ExitCode::internal;
-  });
+  return administer("reassign", options.client,
+                    [&](const Administration& cluster) -> ClientResult<ExitCode> {
+                      switch (options.action) {
+                        case ReassignOptions::Action::start: return start(options, cluster);
+                        case ReassignOptions::Action::status: return status(options, cluster);
+                        case ReassignOptions::Action::cancel: return cancel(options, cluster);
+                        case ReassignOptions::Action::wait:
+                          TRY(finish_moves(cluster));
+                          fmt::print("nothing is being moved, and no replica is throttled\n");
+                          return ExitCode::ok;
+                        case ReassignOptions::Action::balance:
+                        case ReassignOptions::Action::drain:
+                          return reassign_by_plan(options, cluster);
+                      }
+                      return ExitCode::internal;
+                    });
 }
 
 }  // namespace faultline::cli

@@ -14,12 +14,15 @@ struct ReassignOptions {
 
   ClientOptions client;
   Action action = Action::status;
-  std::vector<std::string> moves;  // Each item is TOPIC:PARTITION=1,2,3 for `start`, or TOPIC:PARTITION for `cancel`. If the list is empty, `cancel` cancels all moves in progress.
-  std::string plan;  // An optional plan file in the format of Kafka's tool.
+  /// Each item is TOPIC:PARTITION=1,2,3 for `start`, or TOPIC:PARTITION for `cancel`. If the list
+  /// is empty, `cancel` cancels all moves in progress.
+  std::vector<std::string> moves;
+  std::string plan;                   // An optional plan file in the format of Kafka's tool.
   std::vector<std::int32_t> brokers;  // drain
-  bool shrink = false;  // If true, `drain` may remove a replica without replacing it.
-  bool execute = false;  // If true, `balance` and `drain` carry out their plan.
-  std::int64_t throttle_bytes_per_second = 50'000'000;  // The rate limit for `balance` and `drain`, or 0 for no limit.
+  bool shrink = false;                // If true, `drain` may remove a replica without replacing it.
+  bool execute = false;               // If true, `balance` and `drain` carry out their plan.
+  /// The rate limit for `balance` and `drain`, or 0 for no limit.
+  std::int64_t throttle_bytes_per_second = 50'000'000;
   bool json = false;
 };
 

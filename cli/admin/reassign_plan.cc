@@ -20,17 +20,22 @@ constexpr std::size_t moves_shown_max = 20;
 
 std::set<std::int32_t> brokers_with_replicas(const controller::ClusterLayout& layout) {
   std::set<std::int32_t> brokers;
-  for (const auto& [name, replicas] : layout.partitions) brokers.insert(replicas.begin(), replicas.end());
+  for (const auto& [name, replicas] : layout.partitions)
+    brokers.insert(replicas.begin(), replicas.end());
   return brokers;
 }
 
-Result<controller::Assignment> plan_moves(const ReassignOptions& options, const controller::ClusterLayout& layout) {
+Result<controller::Assignment> plan_moves(const ReassignOptions& options,
+                                          const controller::ClusterLayout& layout) {
   const std::set<std::int32_t> holders = brokers_with_replicas(layout);
   if (options.action == ReassignOptions::Action::balance) {
     for (const std::int32_t id : holders) {
       if (!layout.serving.contains(id))
-        return Error(Errc::closed,
-                     fmt::format("broker {0} has replicas, but is not serving: start it, or `reassign drain {0}`", id));
+        return Error(
+            Errc::closed,
+            fmt::format(
+                "broker {0} has replicas, but is not serving: start it, or `reassign drain {0}`",
+                id));
     }
     return controller::plan_balance(layout);
   }
@@ -38,9 +43,11 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options, const 
     if (!holders.contains(id) && !layout.racks.contains(id))
       return Error(Errc::invalid_argument, fmt::format("there is no broker {}", id));
   }
-  auto targets = controller::plan_drain(layout, {options.brokers.begin(), options.brokers.end()}, options.shrink);
+  auto targets = controller::plan_drain(layout, {options.brokers.begin(), options.brokers.end()},
+                                        options.shrink);
   if (targets) return targets;
-  return Error(Errc::closed, targets.error().detail + ": add a broker, or accept fewer replicas with --shrink");
+  return Error(Errc::closed,
+               targets.error().detail + ": add a broker, or accept fewer replicas with --shrink");
 }
 
 /// Fails if a partition in `targets` has no leader. Its move would never end, because a new replica
@@ -50,8 +57,8 @@ ClientResult<> check_leaders(const Administration& cluster, const controller::As
     for (const auto& [index, partition] : description.partitions) {
       if (partition.leader >= 0 || !targets.contains({topic, index})) continue;
       return Error(Errc::closed,
-                   fmt::format("{0}-{1} has no leader: start one of its brokers, give up records with `leaders elect "
-                               "--unclean {0}:{1}`, or delete the topic",
+                   fmt::format("{0}-{1} has no leader: start one of its brokers, give up records "
+                               "with `leaders elect --unclean {0}:{1}`, or delete the topic",
                                topic, index));
     }
   }
@@ -64,10 +71,12 @@ void print_loads(const PlannedMoves& moves) {
     int leaders = 0;
   };
 
-  std::map<std::int32_t, std::array<Load, 2>> loads;  // The load of each broker before and after the moves.
+  // The load of each broker before and after the moves.
+  std::map<std::int32_t, std::array<Load, 2>> loads;
   for (const std::int32_t id : moves.layout.serving) loads[id] = {};
   for (const auto& [name, before] : moves.layout.partitions) {
-    const std::array sides{&before, moves.targets.contains(name) ? &moves.targets.at(name) : &before};
+    const std::array sides{&before,
+                           moves.targets.contains(name) ? &moves.targets.at(name) : &before};
     for (std::size_t side = 0; side < sides.size(); ++side) {
       for (const std::int32_t id : *sides[side]) {
         ++loads[id][side].replicas;
@@ -79,7 +88,8 @@ void print_loads(const PlannedMoves& moves) {
   Table table({"BROKER", "RACK", "REPLICAS", "PREFERRED LEADERS"});
   for (const auto& [id, load] : loads) {
     const auto rack = moves.layout.racks.find(id);
-    table.add({std::to_string(id), rack == moves.layout.racks.end() || rack->second.empty() ? "-" : rack->second,
+    table.add({std::to_string(id),
+               rack == moves.layout.racks.end() || rack->second.empty() ? "-" : rack->second,
                fmt::format("{} -> {}", load[0].replicas, load[1].replicas),
                fmt::format("{} -> {}", load[0].leaders, load[1].leaders)});
   }
@@ -95,31 +105,40 @@ void print_moves(const PlannedMoves& moves) {
     copies += moves.added(name).size();
     bytes += moves.bytes_to_copy(name);
     if (++rows > moves_shown_max) continue;
-    table.add({name.topic, std::to_string(name.partition), fmt::format("{}", fmt::join(moves.layout.partitions.at(name), ",")),
+    table.add({name.topic, std::to_string(name.partition),
+               fmt::format("{}", fmt::join(moves.layout.partitions.at(name), ",")),
                fmt::format("{}", fmt::join(replicas, ",")),
                moves.added(name).empty() ? "-" : size_in_words(moves.bytes_to_copy(name))});
   }
 
-  fmt::print("partitions that change: {}; replicas to copy: {}, with {}\n\n", rows, copies, size_in_words(bytes));
+  fmt::print("partitions that change: {}; replicas to copy: {}, with {}\n\n", rows, copies,
+             size_in_words(bytes));
   print_loads(moves);
   if (rows == 0) return;
 
   fmt::print("\n");
   table.print();
-  if (rows > moves_shown_max) fmt::print("and {} more, which --json shows\n", rows - moves_shown_max);
+  if (rows > moves_shown_max)
+    fmt::print("and {} more, which --json shows\n", rows - moves_shown_max);
 }
 
 /// Prints the moves in the format that `reassign start --plan` and Kafka's tool read.
 void print_moves_as_json(const PlannedMoves& moves) {
   nlohmann::ordered_json partitions = nlohmann::ordered_json::array();
   for (const auto& [name, replicas] : moves.targets)
-    partitions.push_back({{"topic", name.topic}, {"partition", name.partition}, {"replicas", replicas}});
-  fmt::print("{}\n", reports::json_text(nlohmann::ordered_json{{"version", 1}, {"partitions", std::move(partitions)}}, 2));
+    partitions.push_back(
+        {{"topic", name.topic}, {"partition", name.partition}, {"replicas", replicas}});
+  fmt::print("{}\n",
+             reports::json_text(
+                 nlohmann::ordered_json{{"version", 1}, {"partitions", std::move(partitions)}}, 2));
 }
 
-ClientResult<PlannedMoves> make_plan(const ReassignOptions& options, const Administration& cluster) {
+ClientResult<PlannedMoves> make_plan(const ReassignOptions& options,
+                                     const Administration& cluster) {
   if (!TRY(cluster.admin.list_reassignments(cluster.deadline())).empty())
-    return Error(Errc::closed, "partitions are being moved: `reassign wait` waits for them, `reassign cancel` ends the moves");
+    return Error(Errc::closed,
+                 "partitions are being moved: `reassign wait` waits for them, `reassign cancel` "
+                 "ends the moves");
   PlannedMoves moves;
   moves.layout = TRY(describe_layout(cluster));
   moves.targets = TRY(plan_moves(options, moves.layout));
@@ -131,26 +150,32 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options, const Admin
 /// Prints the error. A step of a plan returns Errc::closed if the state of the cluster prevents the
 /// step. In that case the error's detail is the whole message.
 ExitCode plan_failed(const client::ClientError& error, std::string_view more) {
-  const bool is_own = error.is_transport() && error.transport == Errc::closed && !error.transport.detail.empty();
-  fmt::print(stderr, "faultline reassign: {}\n{}", is_own ? error.transport.detail : to_string(error), more);
+  const bool is_own =
+      error.is_transport() && error.transport == Errc::closed && !error.transport.detail.empty();
+  fmt::print(stderr, "faultline reassign: {}\n{}",
+             is_own ? error.transport.detail : to_string(error), more);
   return ExitCode::failed;
 }
 
 }  // namespace
 
-ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options, const Administration& cluster) {
+ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
+                                        const Administration& cluster) {
   const ClientResult<PlannedMoves> moves = make_plan(options, cluster);
-  if (!moves && moves.error().is_transport() && moves.error().transport == Errc::closed) return plan_failed(moves.error(), "");
+  if (!moves && moves.error().is_transport() && moves.error().transport == Errc::closed)
+    return plan_failed(moves.error(), "");
   if (!moves) return moves.error();
   options.json ? print_moves_as_json(*moves) : print_moves(*moves);
   if (moves->targets.empty()) return ExitCode::ok;
-  if (!options.json) fmt::print("\n{}", options.execute ? "" : "Nothing was changed: --execute carries this out.\n");
+  if (!options.json)
+    fmt::print("\n{}", options.execute ? "" : "Nothing was changed: --execute carries this out.\n");
   if (!options.execute) return ExitCode::ok;
   std::fflush(stdout);
   const ClientResult<> done = carry_out(cluster, *moves, options.throttle_bytes_per_second);
   if (done) return ExitCode::ok;
   return plan_failed(done.error(),
-                     "Moves that have begun go on. `faultline reassign wait` waits for them, and removes the throttles.\n");
+                     "Moves that have begun go on. `faultline reassign wait` waits for them, and "
+                     "removes the throttles.\n");
 }
 
 }  // namespace faultline::cli

@@ -7,6 +7,7 @@
 
 namespace faultline::cli {
 
-client::ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options, const Administration& cluster);
+client::ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
+                                                const Administration& cluster);
 
 }  // namespace faultline::cli

@@ -13,12 +13,16 @@ namespace {
 using client::ClientResult;
 using client::ConfigChange;
 using controller::Assignment;
-using ThrottleKeys = std::array<std::string_view, 2>;  // The first key is for leaders, and the second key is for followers.
+// The first key is for leaders, and the second key is for followers.
+using ThrottleKeys = std::array<std::string_view, 2>;
 
-constexpr ThrottleKeys throttle_rates{"leader.replication.throttled.rate", "follower.replication.throttled.rate"};
-constexpr ThrottleKeys throttle_lists{"leader.replication.throttled.replicas", "follower.replication.throttled.replicas"};
+constexpr ThrottleKeys throttle_rates{"leader.replication.throttled.rate",
+                                      "follower.replication.throttled.rate"};
+constexpr ThrottleKeys throttle_lists{"leader.replication.throttled.replicas",
+                                      "follower.replication.throttled.replicas"};
 
-// A moving partition takes space on both its old and its new broker, and the lists of throttled replicas have a limit.
+// A moving partition takes space on both its old and its new broker, and the lists of throttled
+// replicas have a limit.
 constexpr std::size_t moves_at_once = 200;
 constexpr Duration move_poll_pause = 250ms;
 constexpr Duration move_progress_pause = 2s;
@@ -26,18 +30,22 @@ constexpr Duration move_progress_pause = 2s;
 /// Sets the throttle settings of `resource`, or removes them if `values` is absent.
 ClientResult<> set_throttle(const Administration& cluster, const client::ConfigResource& resource,
                             const std::optional<std::array<std::string, 2>>& values) {
-  const ThrottleKeys& keys = resource.type == client::ResourceType::topic ? throttle_lists : throttle_rates;
+  const ThrottleKeys& keys =
+      resource.type == client::ResourceType::topic ? throttle_lists : throttle_rates;
   std::vector<ConfigChange> changes;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     changes.push_back({ConfigChange::Operation::remove, std::string(keys[i]), std::nullopt});
-    if (values && !(*values)[i].empty()) changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), (*values)[i]};
+    if (values && !(*values)[i].empty())
+      changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), (*values)[i]};
   }
   ClientResult<> done = cluster.admin.change_configs(resource, changes, cluster.deadline());
-  const bool was_deleted = !done && done.error().code == protocol::ErrorCode::unknown_topic_or_partition;
+  const bool was_deleted =
+      !done && done.error().code == protocol::ErrorCode::unknown_topic_or_partition;
   return was_deleted ? ClientResult<>() : done;
 }
 
-ClientResult<> set_rates(const Administration& cluster, const std::set<std::int32_t>& brokers, std::int64_t bytes_per_second) {
+ClientResult<> set_rates(const Administration& cluster, const std::set<std::int32_t>& brokers,
+                         std::int64_t bytes_per_second) {
   const std::string rate = bytes_per_second == 0 ? "" : std::to_string(bytes_per_second);
   for (const std::int32_t id : brokers)
     TRY(set_throttle(cluster, {client::ResourceType::broker, std::to_string(id)}, {{rate, rate}}));
@@ -46,14 +54,17 @@ ClientResult<> set_rates(const Administration& cluster, const std::set<std::int3
 
 /// Throttles the current replicas as senders, since any of them may be the leader, and the new
 /// replicas as receivers. Returns the affected topics.
-ClientResult<std::set<std::string>> throttle_replicas(const Administration& cluster, const PlannedMoves& moves,
+ClientResult<std::set<std::string>> throttle_replicas(const Administration& cluster,
+                                                      const PlannedMoves& moves,
                                                       const Assignment& batch) {
   std::map<std::string, std::array<std::string, 2>> lists;
   for (const auto& [name, replicas] : batch) {
-    const std::array<std::vector<std::int32_t>, 2> sides{moves.layout.partitions.at(name), moves.added(name)};
+    const std::array<std::vector<std::int32_t>, 2> sides{moves.layout.partitions.at(name),
+                                                         moves.added(name)};
     for (std::size_t side = 0; side < sides.size() && !sides[1].empty(); ++side) {
       std::string& list = lists[name.topic][side];
-      for (const std::int32_t id : sides[side]) list += fmt::format("{}{}:{}", list.empty() ? "" : ",", name.partition, id);
+      for (const std::int32_t id : sides[side])
+        list += fmt::format("{}{}:{}", list.empty() ? "" : ",", name.partition, id);
     }
   }
   std::set<std::string> topics;
@@ -66,7 +77,8 @@ ClientResult<std::set<std::string>> throttle_replicas(const Administration& clus
 
 class MoveProgress {
  public:
-  MoveProgress(const Administration& cluster, const PlannedMoves& moves) : cluster_(cluster), moves_(moves) {
+  MoveProgress(const Administration& cluster, const PlannedMoves& moves)
+      : cluster_(cluster), moves_(moves) {
     for (const auto& [name, replicas] : moves.targets) bytes_ += moves.bytes_to_copy(name);
   }
 
@@ -76,7 +88,8 @@ class MoveProgress {
       auto running = TRY(cluster_.admin.list_reassignments(cluster_.deadline()));
       std::erase_if(running, [&](const auto& move) { return !batch.contains(move.first); });
       std::int64_t bytes = 0;
-      for (const auto& [name, replicas] : batch) bytes += running.contains(name) ? 0 : moves_.bytes_to_copy(name);
+      for (const auto& [name, replicas] : batch)
+        bytes += running.contains(name) ? 0 : moves_.bytes_to_copy(name);
       if (running.empty()) {
         moved_ += batch.size();
         copied_ += bytes;
@@ -128,22 +141,26 @@ ClientResult<> confirm_moved(const Administration& cluster, const Assignment& ba
     });
     if (differs == batch.end()) return {};
     if (cluster.clock.now() >= deadline)
-      return Error(Errc::closed, "the move of " + to_string(differs->first) + " was cancelled or changed");
+      return Error(Errc::closed,
+                   "the move of " + to_string(differs->first) + " was cancelled or changed");
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
 }
 
-ClientResult<> move_batch(const Administration& cluster, const Assignment& batch, MoveProgress& progress) {
-  for (const auto& [name, begun] : TRY(cluster.admin.alter_reassignments({batch.begin(), batch.end()}, cluster.deadline())))
+ClientResult<> move_batch(const Administration& cluster, const Assignment& batch,
+                          MoveProgress& progress) {
+  for (const auto& [name, begun] :
+       TRY(cluster.admin.alter_reassignments({batch.begin(), batch.end()}, cluster.deadline())))
     TRY(begun);
   TRY(progress.follow(batch));
   TRY(confirm_moved(cluster, batch));
   std::vector<TopicPartition> names;
   for (const auto& [name, replicas] : batch) names.push_back(name);
-  for (const auto& [name, elected] :
-       TRY(cluster.admin.elect_leaders(protocol::ElectionType::preferred, names, cluster.deadline()))) {
+  for (const auto& [name, elected] : TRY(cluster.admin.elect_leaders(
+           protocol::ElectionType::preferred, names, cluster.deadline()))) {
     if (!elected && elected.error().code != protocol::ErrorCode::election_not_needed)
-      fmt::print(stderr, "the preferred leader does not lead yet: {}\n", to_string(elected.error()));
+      fmt::print(stderr, "the preferred leader does not lead yet: {}\n",
+                 to_string(elected.error()));
   }
   return {};
 }
@@ -152,7 +169,9 @@ ClientResult<> move_batch(const Administration& cluster, const Assignment& batch
 
 std::vector<std::int32_t> PlannedMoves::added(const TopicPartition& partition) const {
   std::vector<std::int32_t> brokers = targets.at(partition);
-  std::erase_if(brokers, [&](std::int32_t id) { return std::ranges::count(layout.partitions.at(partition), id) > 0; });
+  std::erase_if(brokers, [&](std::int32_t id) {
+    return std::ranges::count(layout.partitions.at(partition), id) > 0;
+  });
   return brokers;
 }
 
@@ -168,12 +187,14 @@ ClientResult<controller::ClusterLayout> describe_layout(const Administration& cl
     if (!broker.is_fenced) layout.serving.insert(id);
   }
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
-    for (const auto& [index, partition] : topic.partitions) layout.partitions[{name, index}] = partition.replicas;
+    for (const auto& [index, partition] : topic.partitions)
+      layout.partitions[{name, index}] = partition.replicas;
   }
   return layout;
 }
 
-PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers) {
+PartitionSizes describe_sizes(const Administration& cluster,
+                              const std::set<std::int32_t>& brokers) {
   PartitionSizes sizes;
   for (const std::int32_t id : brokers) {
     const auto directories = cluster.admin.describe_log_dirs(id, cluster.deadline());
@@ -186,7 +207,8 @@ PartitionSizes describe_sizes(const Administration& cluster, const std::set<std:
   return sizes;
 }
 
-ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves, std::int64_t bytes_per_second) {
+ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves,
+                         std::int64_t bytes_per_second) {
   const bool throttles = bytes_per_second > 0;
   if (throttles) TRY(set_rates(cluster, moves.layout.serving, bytes_per_second));
   MoveProgress progress(cluster, moves);
@@ -196,7 +218,8 @@ ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& move
     std::set<std::string> topics;
     if (throttles) topics = TRY(throttle_replicas(cluster, moves, batch));
     TRY(move_batch(cluster, batch, progress));
-    for (const std::string& topic : topics) TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, std::nullopt));
+    for (const std::string& topic : topics)
+      TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, std::nullopt));
   }
   return throttles ? set_rates(cluster, moves.layout.serving, 0) : ClientResult<>();
 }
@@ -205,7 +228,8 @@ ClientResult<> finish_moves(const Administration& cluster) {
   for (std::size_t told = 0;;) {
     const std::size_t running = TRY(cluster.admin.list_reassignments(cluster.deadline())).size();
     if (running == 0) break;
-    if (std::exchange(told, running) != running) fmt::print(stderr, "partitions that are being moved: {}\n", running);
+    if (std::exchange(told, running) != running)
+      fmt::print(stderr, "partitions that are being moved: {}\n", running);
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
   for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline())))

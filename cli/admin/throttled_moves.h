@@ -29,9 +29,11 @@ client::ClientResult<controller::ClusterLayout> describe_layout(const Administra
 /// Asks each broker for its partition sizes. A broker that does not respond is skipped.
 PartitionSizes describe_sizes(const Administration& cluster, const std::set<std::int32_t>& brokers);
 
-/// Throttles each broker to `bytes_per_second` (0: no limit), moves the partitions in batches, elects their preferred leaders,
-/// and removes the throttles. Tells the progress on stderr. If it fails, the moves that have begun go on, and stay throttled.
-client::ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves, std::int64_t bytes_per_second);
+/// Throttles each broker to `bytes_per_second` (0: no limit), moves the partitions in batches,
+/// elects their preferred leaders, and removes the throttles. Tells the progress on stderr. If it
+/// fails, the moves that have begun go on, and stay throttled.
+client::ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& moves,
+                                 std::int64_t bytes_per_second);
 
 /// Waits until no move is in progress, and removes the throttles of all brokers and topics.
 client::ClientResult<> finish_moves(const Administration& cluster);

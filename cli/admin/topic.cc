@@ -28,7 +28,8 @@ class TopicCommand {
       case TopicOptions::Action::remove: return remove();
       case TopicOptions::Action::alter: return alter();
       case TopicOptions::Action::grow: return grow();
-      case TopicOptions::Action::compaction: return print_compaction(cluster_, options_.topic, options_.json);
+      case TopicOptions::Action::compaction:
+        return print_compaction(cluster_, options_.topic, options_.json);
     }
     return {};
   }
@@ -48,7 +49,8 @@ class TopicCommand {
     ordered_json json = ordered_json::array();
     for (const auto& [name, topic] : TRY(admin_.list_topics(deadline()))) {
       if (!options_.json) fmt::print("{}\t{}\n", name, topic.partitions.size());
-      json.push_back({{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
+      json.push_back(
+          {{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
     }
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
     return {};
@@ -68,37 +70,45 @@ class TopicCommand {
 
   void print(const TopicState& state, const std::vector<client::ConfigEntry>& configs) {
     const TopicMetadata& topic = state.metadata;
-    fmt::print("topic {} id {} partitions {}\n", options_.topic, to_string(topic.id), topic.partitions.size());
+    fmt::print("topic {} id {} partitions {}\n", options_.topic, to_string(topic.id),
+               topic.partitions.size());
     for (const auto& [index, partition] : topic.partitions) {
       const auto offsets = state.offsets.find(index);
-      fmt::print("  partition {} leader {} epoch {} replicas {} isr {} offsets {}\n", index, partition.leader,
-                 partition.leader_epoch, fmt::join(partition.replicas, ","), fmt::join(partition.isr, ","),
-                 offsets == state.offsets.end() ? "?..?" : fmt::format("{}..{}", offsets->second.start, offsets->second.end));
+      fmt::print("  partition {} leader {} epoch {} replicas {} isr {} offsets {}\n", index,
+                 partition.leader, partition.leader_epoch, fmt::join(partition.replicas, ","),
+                 fmt::join(partition.isr, ","),
+                 offsets == state.offsets.end()
+                     ? "?..?"
+                     : fmt::format("{}..{}", offsets->second.start, offsets->second.end));
     }
     for (const client::ConfigEntry& entry : configs) {
-      fmt::print("  {}={}{}\n", entry.name, entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
+      fmt::print("  {}={}{}\n", entry.name,
+                 entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
     }
   }
 
   void print_json(const TopicState& state, const std::vector<client::ConfigEntry>& configs) {
     const TopicMetadata& topic = state.metadata;
-    ordered_json json{{"topic", options_.topic}, {"id", to_string(topic.id)}, {"internal", topic.is_internal}};
+    ordered_json json{
+        {"topic", options_.topic}, {"id", to_string(topic.id)}, {"internal", topic.is_internal}};
     for (const auto& [index, partition] : topic.partitions) {
       const auto offsets = state.offsets.find(index);
       const bool known = offsets != state.offsets.end();
-      json["partitions"].push_back({{"partition", index},
-                                    {"leader", partition.leader},
-                                    {"epoch", partition.leader_epoch},
-                                    {"replicas", partition.replicas},
-                                    {"isr", partition.isr},
-                                    {"offline", partition.offline},
-                                    {"start", known ? ordered_json(offsets->second.start) : ordered_json()},
-                                    {"end", known ? ordered_json(offsets->second.end) : ordered_json()}});
+      json["partitions"].push_back(
+          {{"partition", index},
+           {"leader", partition.leader},
+           {"epoch", partition.leader_epoch},
+           {"replicas", partition.replicas},
+           {"isr", partition.isr},
+           {"offline", partition.offline},
+           {"start", known ? ordered_json(offsets->second.start) : ordered_json()},
+           {"end", known ? ordered_json(offsets->second.end) : ordered_json()}});
     }
 
     for (const client::ConfigEntry& entry : configs) {
-      if (!entry.is_default && entry.value.has_value()) json["overrides"][entry.name] = *entry.value;
+      if (!entry.is_default && entry.value.has_value())
+        json["overrides"][entry.name] = *entry.value;
     }
 
     fmt::print("{}\n", reports::json_text(json, 2));
@@ -116,12 +126,16 @@ class TopicCommand {
       auto [name, value] = TRY(parse_setting(text));
       changes.push_back({ConfigChange::Operation::set, std::move(name), std::move(value)});
     }
-    for (const std::string& name : options_.removed) changes.push_back({ConfigChange::Operation::remove, name, std::nullopt});
+    for (const std::string& name : options_.removed)
+      changes.push_back({ConfigChange::Operation::remove, name, std::nullopt});
     if (changes.empty() && options_.partitions < 0) {
-      return Error(Errc::invalid_argument, "nothing to change: give --set, --unset or --partitions");
+      return Error(Errc::invalid_argument,
+                   "nothing to change: give --set, --unset or --partitions");
     }
-    if (!changes.empty()) TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
-    if (options_.partitions >= 0) TRY(admin_.create_partitions(options_.topic, options_.partitions, deadline()));
+    if (!changes.empty())
+      TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
+    if (options_.partitions >= 0)
+      TRY(admin_.create_partitions(options_.topic, options_.partitions, deadline()));
     fmt::print("altered {}\n", options_.topic);
     return {};
   }
@@ -140,10 +154,11 @@ class TopicCommand {
 }  // namespace
 
 ExitCode topic(const TopicOptions& options) {
-  return administer("topic", options.client, [&](const Administration& cluster) -> ClientResult<ExitCode> {
-    TRY(TopicCommand(cluster, options).run());
-    return ExitCode::ok;
-  });
+  return administer("topic", options.client,
+                    [&](const Administration& cluster) -> ClientResult<ExitCode> {
+                      TRY(TopicCommand(cluster, options).run());
+                      return ExitCode::ok;
+                    });
 }
 
 }  // namespace faultline::cli

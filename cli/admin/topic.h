@@ -16,11 +16,13 @@ struct TopicOptions {
   ClientOptions client;
   Action action = Action::list;
   std::string topic;
-  std::int32_t partitions = -1;  // The partition count for `create`, `alter` and `grow`. The value -1 selects the broker's default, or keeps the current count.
+  /// The partition count for `create`, `alter` and `grow`. The value -1 selects the broker's
+  /// default, or keeps the current count.
+  std::int32_t partitions = -1;
   std::int16_t replication_factor = -1;  // create
   std::vector<std::string> configs;      // NAME=VALUE
-  std::vector<std::string> removed;  // The settings that `alter` resets to their defaults.
-  bool json = false;  // If true, `list`, `describe` and `compaction` print JSON.
+  std::vector<std::string> removed;      // The settings that `alter` resets to their defaults.
+  bool json = false;                     // If true, `list`, `describe` and `compaction` print JSON.
 };
 
 ExitCode topic(const TopicOptions& options);

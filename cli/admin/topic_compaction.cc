@@ -15,11 +15,14 @@
 namespace faultline::cli {
 namespace {
 
+// The key is (partition, broker).
 using ReplicaReports =
-    std::map<std::pair<std::int32_t, std::int32_t>, std::optional<client::ReplicaSize>>;  // The key is (partition, broker).
+    std::map<std::pair<std::int32_t, std::int32_t>, std::optional<client::ReplicaSize>>;
 
-client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster, const std::string& topic) {
-  const client::TopicMetadata metadata = TRY(cluster.admin.describe_topic(topic, cluster.deadline()));
+client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
+                                                  const std::string& topic) {
+  const client::TopicMetadata metadata =
+      TRY(cluster.admin.describe_topic(topic, cluster.deadline()));
 
   ReplicaReports reports;
   std::set<std::int32_t> brokers;
@@ -35,7 +38,8 @@ client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
     if (!directories) continue;
     for (const client::LogDirDescription& directory : *directories) {
       for (const client::ReplicaSize& replica : directory.replicas) {
-        if (replica.partition.topic == topic) reports[{replica.partition.partition, broker}] = replica;
+        if (replica.partition.topic == topic)
+          reports[{replica.partition.partition, broker}] = replica;
       }
     }
   }
@@ -44,8 +48,11 @@ client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
 
 nlohmann::ordered_json compaction_row(std::int32_t partition, std::int32_t broker,
                                       const std::optional<client::ReplicaSize>& report) {
-  nlohmann::ordered_json row{{"partition", partition}, {"broker", broker}, {"state", report ? "off" : "unknown"}};
-  for (const char* key : {"bytes", "dirty_bytes", "clean_end", "log_end", "passes", "percent", "failure"}) row[key] = nullptr;
+  nlohmann::ordered_json row{
+      {"partition", partition}, {"broker", broker}, {"state", report ? "off" : "unknown"}};
+  for (const char* key :
+       {"bytes", "dirty_bytes", "clean_end", "log_end", "passes", "percent", "failure"})
+    row[key] = nullptr;
   if (report) row["bytes"] = report->bytes;
   if (!report || report->compaction.clean_end < 0) return row;
   const protocol::ReplicaCompaction& compaction = report->compaction;
@@ -67,15 +74,18 @@ std::string compaction_cell_text(const nlohmann::ordered_json& cell) {
 
 }  // namespace
 
-client::ClientResult<> print_compaction(const Administration& cluster, const std::string& topic, bool json) {
+client::ClientResult<> print_compaction(const Administration& cluster, const std::string& topic,
+                                        bool json) {
   const ReplicaReports reports = TRY(ask_replicas(cluster, topic));
   nlohmann::ordered_json rows = nlohmann::ordered_json::array();
-  for (const auto& [replica, report] : reports) rows.push_back(compaction_row(replica.first, replica.second, report));
+  for (const auto& [replica, report] : reports)
+    rows.push_back(compaction_row(replica.first, replica.second, report));
   if (json) {
     fmt::print("{}\n", reports::json_text(rows, 2));
     return {};
   }
-  Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END", "PASSES", "PERCENT", "FAILURE"});
+  Table table({"PARTITION", "BROKER", "STATE", "BYTES", "DIRTY-BYTES", "CLEAN-END", "LOG-END",
+               "PASSES", "PERCENT", "FAILURE"});
   for (const nlohmann::ordered_json& row : rows) {
     std::vector<std::string> cells;
     for (const nlohmann::ordered_json& cell : row) cells.push_back(compaction_cell_text(cell));

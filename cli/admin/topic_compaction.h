@@ -1,4 +1,5 @@
-// `faultline topic compaction`: asks every broker that has a replica of the topic how far that replica is compacted.
+// `faultline topic compaction`: asks every broker that has a replica of the topic how far that
+// replica is compacted.
 #pragma once
 
 #include <string>
@@ -9,6 +10,7 @@ namespace faultline::cli {
 
 /// Prints one entry for each replica, as a table or, with `json`, as an array. The entry is
 /// "unknown" if the replica's broker does not respond.
-client::ClientResult<> print_compaction(const Administration& cluster, const std::string& topic, bool json);
+client::ClientResult<> print_compaction(const Administration& cluster, const std::string& topic,
+                                        bool json);
 
 }  // namespace faultline::cli

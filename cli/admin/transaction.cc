@@ -42,22 +42,28 @@ class TransactionCommand {
     const TransactionDescription transaction = TRY(transactions_.describe(options_.id, deadline()));
     const TransactionSummary& summary = transaction.summary;
     nlohmann::ordered_json open_ms;
-    if (summary.is_open()) open_ms = to_unix_ms(cluster_.clock.wall_now()) - transaction.start_time_ms;
-    Listing head({"transactional_id", "state", "producer_id", "producer_epoch", "coordinator", "timeout_ms", "open_ms"});
-    head.add({options_.id, summary.state, summary.producer_id, transaction.producer_epoch, summary.coordinator,
-              transaction.timeout_ms, open_ms});
+    if (summary.is_open())
+      open_ms = to_unix_ms(cluster_.clock.wall_now()) - transaction.start_time_ms;
+    Listing head({"transactional_id", "state", "producer_id", "producer_epoch", "coordinator",
+                  "timeout_ms", "open_ms"});
+    head.add({options_.id, summary.state, summary.producer_id, transaction.producer_epoch,
+              summary.coordinator, transaction.timeout_ms, open_ms});
     Listing partitions({"topic", "partition"});
-    for (const TopicPartition& partition : transaction.partitions) partitions.add({partition.topic, partition.partition});
+    for (const TopicPartition& partition : transaction.partitions)
+      partitions.add({partition.topic, partition.partition});
     head.print_with({{"partitions", partitions}}, options_.json);
     return ExitCode::ok;
   }
 
   ClientResult<ExitCode> abort() {
-    if (options_.id.empty()) return Error(Errc::invalid_argument, "name a transactional id, or give --hanging and --topic");
+    if (options_.id.empty())
+      return Error(Errc::invalid_argument,
+                   "name a transactional id, or give --hanging and --topic");
     const TransactionDescription transaction = TRY(transactions_.describe(options_.id, deadline()));
     if (transaction.summary.state != "Ongoing") {
       return ClientError(protocol::ErrorCode::invalid_txn_state,
-                         fmt::format("{} has nothing to abort: its state is {}", options_.id, transaction.summary.state));
+                         fmt::format("{} has nothing to abort: its state is {}", options_.id,
+                                     transaction.summary.state));
     }
     TRY(transactions_.fence(options_.id, transaction.timeout_ms, deadline()));
     Listing done({"transactional_id", "outcome"});
@@ -77,10 +83,11 @@ class TransactionCommand {
   }
 
   ClientResult<ExitCode> list_hanging() {
-    Listing listing({"topic", "partition", "start_offset", "producer_id", "producer_epoch", "last_timestamp"});
+    Listing listing(
+        {"topic", "partition", "start_offset", "producer_id", "producer_epoch", "last_timestamp"});
     for (const OpenTransaction& open : TRY(find_hanging())) {
-      listing.add({open.partition.topic, open.partition.partition, open.start_offset, open.producer_id, open.producer_epoch,
-                   open.last_timestamp_ms});
+      listing.add({open.partition.topic, open.partition.partition, open.start_offset,
+                   open.producer_id, open.producer_epoch, open.last_timestamp_ms});
     }
     listing.print(options_.json);
     return ExitCode::ok;
@@ -92,8 +99,8 @@ class TransactionCommand {
     for (const OpenTransaction& open : TRY(find_hanging())) {
       const ClientResult<> aborted = transactions_.abort_hanging(open, deadline());
       if (!aborted) code = ExitCode::failed;
-      listing.add({open.partition.topic, open.partition.partition, open.start_offset, open.producer_id,
-                   aborted ? "aborted" : to_string(aborted.error())});
+      listing.add({open.partition.topic, open.partition.partition, open.start_offset,
+                   open.producer_id, aborted ? "aborted" : to_string(aborted.error())});
     }
     listing.print(options_.json);
     return code;
@@ -107,8 +114,9 @@ class TransactionCommand {
 }  // namespace
 
 ExitCode transaction_command(const TransactionOptions& options) {
-  return administer("transaction", options.client,
-                    [&](const Administration& cluster) { return TransactionCommand(cluster, options).run(); });
+  return administer("transaction", options.client, [&](const Administration& cluster) {
+    return TransactionCommand(cluster, options).run();
+  });
 }
 
 }  // namespace faultline::cli

@@ -29,7 +29,8 @@ std::string read_password(const UserOptions& options) {
   return password;
 }
 
-client::ClientResult<> list_users(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+client::ClientResult<> list_users(const Administration& cluster, client::UserAdmin& users,
+                                  const UserOptions& options) {
   const std::vector<std::string> named(options.name.empty() ? 0 : 1, options.name);
   Listing listing({"user", "mechanism", "iterations"});
   for (const client::UserCredential& credential : TRY(users.describe(named, cluster.deadline())))
@@ -38,25 +39,32 @@ client::ClientResult<> list_users(const Administration& cluster, client::UserAdm
   return {};
 }
 
-client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin& users,
+                                const UserOptions& options) {
   const std::string password = read_password(options);
-  if (password.empty()) return Error(Errc::invalid_argument, "expected a password, on stdin or with --password");
-  for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
+  if (password.empty())
+    return Error(Errc::invalid_argument, "expected a password, on stdin or with --password");
+  for (const sasl::Mechanism mechanism :
+       {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
     if (!is_chosen(options, mechanism)) continue;
-    TRY(users.set_password({options.name, mechanism, options.iterations}, password, cluster.deadline()));
+    TRY(users.set_password({options.name, mechanism, options.iterations}, password,
+                           cluster.deadline()));
     fmt::print("set the {} password of {}\n", to_string(mechanism), options.name);
   }
   return {};
 }
 
-client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users, const UserOptions& options) {
+client::ClientResult<> delete_user(const Administration& cluster, client::UserAdmin& users,
+                                   const UserOptions& options) {
   // If no mechanism is given, the user does not need to have a password for both. Both deletions
   // are tried, because the brokers' description of the user may be stale.
-  client::ClientResult<> outcome =
-      client::ClientError(protocol::ErrorCode::resource_not_found, options.name + " has no such password");
-  for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
+  client::ClientResult<> outcome = client::ClientError(protocol::ErrorCode::resource_not_found,
+                                                       options.name + " has no such password");
+  for (const sasl::Mechanism mechanism :
+       {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
     if (!is_chosen(options, mechanism)) continue;
-    const client::ClientResult<> deleted = users.remove(options.name, mechanism, cluster.deadline());
+    const client::ClientResult<> deleted =
+        users.remove(options.name, mechanism, cluster.deadline());
     if (!deleted && deleted.error().code == protocol::ErrorCode::resource_not_found) continue;
     TRY(deleted);
     outcome = {};
@@ -68,17 +76,18 @@ client::ClientResult<> delete_user(const Administration& cluster, client::UserAd
 }  // namespace
 
 ExitCode user(const UserOptions& options) {
-  return administer("user", options.client, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
-    client::UserAdmin users(cluster.admin, cluster.secrets);
-    if (options.action == UserOptions::Action::list) {
-      TRY(list_users(cluster, users, options));
-    } else if (options.action == UserOptions::Action::set) {
-      TRY(set_user(cluster, users, options));
-    } else {
-      TRY(delete_user(cluster, users, options));
-    }
-    return ExitCode::ok;
-  });
+  return administer("user", options.client,
+                    [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
+                      client::UserAdmin users(cluster.admin, cluster.secrets);
+                      if (options.action == UserOptions::Action::list) {
+                        TRY(list_users(cluster, users, options));
+                      } else if (options.action == UserOptions::Action::set) {
+                        TRY(set_user(cluster, users, options));
+                      } else {
+                        TRY(delete_user(cluster, users, options));
+                      }
+                      return ExitCode::ok;
+                    });
 }
 
 }  // namespace faultline::cli

@@ -13,9 +13,9 @@ struct UserOptions {
 
   ClientOptions client;
   Action action = Action::list;
-  std::string name;  // For `list`, an empty name means all users.
+  std::string name;       // For `list`, an empty name means all users.
   std::string mechanism;  // If empty, both SCRAM mechanisms are selected.
-  std::string password;  // If empty, the password is read from the terminal or from stdin.
+  std::string password;   // If empty, the password is read from the terminal or from stdin.
   std::int32_t iterations = 4096;
   bool json = false;
 };

@@ -29,7 +29,8 @@ struct AppOptions {
   std::vector<std::string> topics;
   std::vector<std::string> faults;  // The fault kinds to inject. An empty list selects all kinds.
   bool fatal_faults = false;
-  std::optional<std::int64_t> budget_ns;  // Without a budget, all required runs are made, however long they take.
+  /// Without a budget, all required runs are made, however long they take.
+  std::optional<std::int64_t> budget_ns;
   std::uint64_t runs = UINT64_MAX;
   unsigned jobs = 1;
   std::string out = "app-report";

@@ -43,7 +43,8 @@ const harness::WarningInfo* warning_of_rule(std::string_view rule) {
 const harness::Program& subject_of(const AppResult& result) {
   for (const harness::Program& application : result.applications) {
     const std::string metric = std::string(harness::failed_application_prefix) + application.name;
-    if (result.search.worst && metric_of(result.search.worst->report, metric) > 0) return application;
+    if (result.search.worst && metric_of(result.search.worst->report, metric) > 0)
+      return application;
   }
   return result.program;
 }
@@ -74,7 +75,8 @@ std::string promises_of(const AppResult& result) {
   std::vector<std::string> promises;
   for (const harness::Program& application : result.applications) {
     const std::string where = result.applications.size() > 1 ? " in " + application.name : "";
-    if (!application.writes.empty()) promises.push_back(std::string(harness::name_of(application.guarantee)) + where);
+    if (!application.writes.empty())
+      promises.push_back(std::string(harness::name_of(application.guarantee)) + where);
   }
   return promises.empty() ? "the assertions" : harness::listed(promises);
 }
@@ -92,7 +94,8 @@ std::string verdict_of(const AppResult& result) {
   if (result.finding.rule == harness::program_rules::assertion_failed) return "failed";
   const harness::WarningInfo* warning = warning_of_rule(result.finding.rule);
   const bool is_of_guarantee =
-      warning == nullptr || (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
+      warning == nullptr ||
+      (warning->warning == harness::Warning::aborted_input && guarantee != "at-least-once");
   return is_of_guarantee ? guarantee + " is broken" : "failed";
 }
 
@@ -100,10 +103,12 @@ std::string summary_of(const AppResult& result) {
   const std::string& finding = result.finding.text;
   if (result.search.worst) return result.failure ? finding.substr(0, finding.find(": ")) : finding;
 
-  std::string runs = fmt::format("{} with faults, {:.0f} s", count_text(result.search.runs, "run"), result.seconds);
+  std::string runs = fmt::format("{} with faults, {:.0f} s", count_text(result.search.runs, "run"),
+                                 result.seconds);
   const std::vector<std::string> untried = untried_kinds(result.search);
   if (untried.empty()) return runs;
-  return fmt::format("no failure in {}; {} of fault had no run", runs, count_text(untried.size(), "kind"));
+  return fmt::format("no failure in {}; {} of fault had no run", runs,
+                     count_text(untried.size(), "kind"));
 }
 
 std::string failure_text(const KindResult& kind) {
@@ -115,7 +120,8 @@ std::string failure_text(const KindResult& kind) {
   }
 
   const std::string rule = first_finding(report).rule;
-  if (const harness::WarningInfo* warning = warning_of_rule(rule)) impact = {std::string(name_of(warning->warning))};
+  if (const harness::WarningInfo* warning = warning_of_rule(rule))
+    impact = {std::string(name_of(warning->warning))};
   if (rule == harness::program_rules::stalled) impact = {"stalls"};
   if (rule == harness::program_rules::assertion_failed) impact = {"an assertion"};
   if (exit_code_of_run(report) == ExitCode::internal) impact = {"no verdict"};
@@ -133,7 +139,8 @@ std::vector<harness::Warning> warnings_of(const KindResult& kind, const AppResul
 
 std::string warnings_text(const KindResult& kind, const AppResult& result) {
   std::vector<std::string_view> names;
-  for (const harness::Warning warning : warnings_of(kind, result)) names.push_back(name_of(warning));
+  for (const harness::Warning warning : warnings_of(kind, result))
+    names.push_back(name_of(warning));
   return names.empty() ? "" : fmt::format("; warning: {}", fmt::join(names, ", "));
 }
 
@@ -143,9 +150,12 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (kind.example) return failure_text(kind) + warnings_text(kind, result);
 
   std::string text = "held";
-  if (kind.most_duplicated > 0) text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most_duplicated);
-  if (kind.most_dead_letters > 0) text += " (up to " + count_text(kind.most_dead_letters, "dead letter") + ")";
-  if (kind.most_failed_requests > 0) text += " (up to " + count_text(kind.most_failed_requests, "failed request") + ")";
+  if (kind.most_duplicated > 0)
+    text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most_duplicated);
+  if (kind.most_dead_letters > 0)
+    text += " (up to " + count_text(kind.most_dead_letters, "dead letter") + ")";
+  if (kind.most_failed_requests > 0)
+    text += " (up to " + count_text(kind.most_failed_requests, "failed request") + ")";
   return text + warnings_text(kind, result);
 }
 
@@ -153,23 +163,28 @@ std::string result_without_faults(const AppResult& result) {
   std::string text;
   for (std::size_t index = 0; index < result.applications.size(); ++index) {
     const harness::Observation& baseline = (*result.baseline)[index];
-    if (result.applications.size() > 1) text += (index > 0 ? "; " : "") + result.applications[index].name + " ";
+    if (result.applications.size() > 1)
+      text += (index > 0 ? "; " : "") + result.applications[index].name + " ";
     if (!baseline.input.empty()) text += fmt::format("{} in, ", baseline.input.size());
-    if (!baseline.refused_requests.empty()) text += fmt::format("{} refused, ", baseline.refused_requests.size());
+    if (!baseline.refused_requests.empty())
+      text += fmt::format("{} refused, ", baseline.refused_requests.size());
     text += fmt::format("{} out", baseline.output.size());
 
     for (const std::string& output : result.applications[index].writes) {
       const std::string name = output == harness::standard_output ? "" : output;
-      if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0) text += "; nothing to '" + output + "'";
+      if (std::ranges::count(baseline.output, name, &checkers::OutputRecord::topic) == 0)
+        text += "; nothing to '" + output + "'";
     }
   }
 
   const KindResult& repeated = result.search.without_faults;
-  return text + (repeated.example ? "; " + failure_text(repeated) : "") + warnings_text(repeated, result);
+  return text + (repeated.example ? "; " + failure_text(repeated) : "") +
+         warnings_text(repeated, result);
 }
 
 void print_table(std::FILE* to, const AppResult& result) {
-  const auto row = [&](std::string_view name, std::string_view what, const std::string& runs, std::string_view text) {
+  const auto row = [&](std::string_view name, std::string_view what, const std::string& runs,
+                       std::string_view text) {
     fmt::print(to, "  {:<16}{:<42}{:>4}  {}\n", name, what, runs, text);
   };
   row("FAULT", "", "RUNS", "RESULT");
@@ -179,30 +194,37 @@ void print_table(std::FILE* to, const AppResult& result) {
 }
 
 void print_warnings(std::FILE* to, const AppResult& result) {
-  const std::vector<harness::Warning> without_faults = warnings_of(result.search.without_faults, result);
+  const std::vector<harness::Warning> without_faults =
+      warnings_of(result.search.without_faults, result);
   std::set<harness::Warning> all(without_faults.begin(), without_faults.end());
   for (const KindResult& kind : result.search.kinds) {
     for (const harness::Warning warning : warnings_of(kind, result)) all.insert(warning);
   }
   if (all.empty()) return;
 
-  fmt::print(to, "\nA warning does not fail the test. With --fail-on {} it does, and gets a page.\n", name_of(*all.begin()));
+  fmt::print(to,
+             "\nA warning does not fail the test. With --fail-on {} it does, and gets a page.\n",
+             name_of(*all.begin()));
   for (const harness::WarningInfo& info : harness::warning_infos()) {
     if (!all.contains(info.warning)) continue;
     fmt::print(to, "  {:<16}{}\n", name_of(info.warning), info.meaning);
     if (info.warning == harness::Warning::standstill && result.search.has_unavoidable_standstill)
-      fmt::print(to, "  {:<16}librdkafka does not repeat a failed OffsetFetch (its issue 5586); no program can avoid that\n", "");
+      fmt::print(to,
+                 "  {:<16}librdkafka does not repeat a failed OffsetFetch (its issue 5586); no "
+                 "program can avoid that\n",
+                 "");
   }
-  if (all.contains(harness::Warning::aborted_input) && result.baseline->front().wire.reads_uncommitted)
+  if (all.contains(harness::Warning::aborted_input) &&
+      result.baseline->front().wire.reads_uncommitted)
     fmt::print(to, "  {:<16}it fetches with isolation.level=read_uncommitted\n", "");
 }
 
 void print_limits(std::FILE* to, const AppResult& result) {
   const AppSearch& search = result.search;
   if (search.repeats == false)
-    fmt::print(
-        to,
-        "\nA run did not repeat: the program has an input that Faultline does not control (docs/applications/reference.md).\n");
+    fmt::print(to,
+               "\nA run did not repeat: the program has an input that Faultline does not control "
+               "(docs/applications/reference.md).\n");
   if (!result.irregular_input_note.empty()) fmt::print(to, "\n{}\n", result.irregular_input_note);
   if (search.worst || search.interrupted) return;
 
@@ -211,23 +233,29 @@ void print_limits(std::FILE* to, const AppResult& result) {
                count_text(search.required_runs_missed, "run"));
   if (search.required_runs_left == 0) return;
   fmt::print(to,
-             "\nThe search ended {} before each kind was tried at each request. Without --budget and --runs it tries them all.\n",
+             "\nThe search ended {} before each kind was tried at each request. Without --budget "
+             "and --runs it tries them all.\n",
              count_text(search.required_runs_left, "run"));
 }
 
 std::string page_of(const AppResult& result) { return result.failure->written_to + "/report.html"; }
 std::string command_of(const AppResult& result) {
-  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result)) + " " + consent_option;
+  return shell_quote(result.options.program) + " run " + shell_quote(page_of(result)) + " " +
+         consent_option;
 }
 
 nlohmann::ordered_json row_json(const KindResult& kind) {
-  nlohmann::ordered_json row{{"runs", kind.runs}, {"failures", kind.failures}, {"warnings", nlohmann::ordered_json::object()}};
-  for (const auto& [warning, runs] : kind.warnings) row["warnings"][std::string(name_of(warning))] = runs;
+  nlohmann::ordered_json row{{"runs", kind.runs},
+                             {"failures", kind.failures},
+                             {"warnings", nlohmann::ordered_json::object()}};
+  for (const auto& [warning, runs] : kind.warnings)
+    row["warnings"][std::string(name_of(warning))] = runs;
   if (!kind.example) return row;
 
   row["rule"] = first_finding(*kind.example).rule;
   for (const harness::Metric& metric : kind.example->metrics) {
-    if (!metric.id.starts_with("warning_") && metric.id.find(':') == std::string::npos) row[metric.id] = metric.count;
+    if (!metric.id.starts_with("warning_") && metric.id.find(':') == std::string::npos)
+      row[metric.id] = metric.count;
   }
   return row;
 }
@@ -236,11 +264,13 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
   using Status = reports::TestCase::Status;
   if (kind.example) {
     const RunFinding finding = first_finding(*kind.example);
-    const Status status = exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure;
+    const Status status =
+        exit_code_of_run(*kind.example) == ExitCode::internal ? Status::error : Status::failure;
     return {kind.name, "", status, finding.rule, finding.text, finding.remedy()};
   }
   if (kind.is_untried() && !result.search.worst)
-    return {kind.name, "", Status::error, "incomplete", "the search ended before this kind of fault had a run"};
+    return {kind.name, "", Status::error, "incomplete",
+            "the search ended before this kind of fault had a run"};
 
   reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
   if (!warnings_of(kind, result).empty()) test.status = Status::affected;
@@ -250,7 +280,9 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
 }  // namespace
 
-std::string RunFinding::remedy() const { return std::string(harness::mistakes::remedy_of(mistake)); }
+std::string RunFinding::remedy() const {
+  return std::string(harness::mistakes::remedy_of(mistake));
+}
 
 RunFinding first_finding(const harness::SeedReport& report) {
   if (!report.crash.empty()) return {"crash", "the process of the run was " + report.crash};
@@ -269,7 +301,8 @@ void print_result(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
   fmt::print(to, "{}: {}\n\n", coloured(to, colour, verdict_of(result)), summary_of(result));
   for (const harness::Observation& seen : *result.baseline) {
-    if (const std::string crashes = harness::crashes_in(seen); !crashes.empty()) fmt::print(to, "Warning: {}\n\n", crashes);
+    if (const std::string crashes = harness::crashes_in(seen); !crashes.empty())
+      fmt::print(to, "Warning: {}\n\n", crashes);
   }
   print_table(to, result);
   fmt::print(to, "\n{}", reports::rows_text(result.conditions));
@@ -280,9 +313,11 @@ void print_result(std::FILE* to, const AppResult& result) {
 
   if (result.failure) {
     const std::vector<std::string>& passed = result.program.pass_environment;
-    const std::string condition = passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
-    fmt::print(to, "\n{}\nPage: {}\nTo repeat it{}:\n{}\n", reports::chain_text(result.failure->explanation), page_of(result),
-               condition, coloured(to, Colour::plain, command_of(result)));
+    const std::string condition =
+        passed.empty() ? "" : ", with " + harness::listed(passed) + " in your environment";
+    fmt::print(to, "\n{}\nPage: {}\nTo repeat it{}:\n{}\n",
+               reports::chain_text(result.failure->explanation), page_of(result), condition,
+               coloured(to, Colour::plain, command_of(result)));
   } else if (!result.finding.remedy().empty()) {
     fmt::print(to, "\n{}", reports::remedy_text(result.finding.remedy()));
   }
@@ -290,18 +325,19 @@ void print_result(std::FILE* to, const AppResult& result) {
 
 nlohmann::ordered_json result_json(const AppResult& result) {
   const AppSearch& search = result.search;
-  nlohmann::ordered_json json{
-      {"verdict", verdict_of(result)},
-      {"exit_code", static_cast<int>(result.exit_code())},
-      {"guarantee", result.options.guarantee},
-      {"like", result.options.like},
-      {"without_faults", {{"input", result.baseline->front().input.size()}, {"output", records_without_faults(result)}}},
-      {"runs", search.runs},
-      {"required_runs_left", search.required_runs_left},
-      {"required_runs_missed", search.required_runs_missed},
-      {"untried", untried_kinds(search)},
-      {"unmet_assertions", unmet_assertions(result)},
-      {"wall_seconds", result.seconds}};
+  nlohmann::ordered_json json{{"verdict", verdict_of(result)},
+                              {"exit_code", static_cast<int>(result.exit_code())},
+                              {"guarantee", result.options.guarantee},
+                              {"like", result.options.like},
+                              {"without_faults",
+                               {{"input", result.baseline->front().input.size()},
+                                {"output", records_without_faults(result)}}},
+                              {"runs", search.runs},
+                              {"required_runs_left", search.required_runs_left},
+                              {"required_runs_missed", search.required_runs_missed},
+                              {"untried", untried_kinds(search)},
+                              {"unmet_assertions", unmet_assertions(result)},
+                              {"wall_seconds", result.seconds}};
   for (const reports::Row& row : result.conditions) json["conditions"][row.label] = row.text;
   if (search.repeats) json["repeats"] = *search.repeats;
   if (search.without_faults.runs > 0) json["faults"]["none"] = row_json(search.without_faults);
@@ -309,7 +345,10 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   if (!search.worst) return json;
 
   const RunFinding& finding = result.finding;
-  json["failure"] = {{"rule", finding.rule}, {"text", finding.text}, {"mistake", finding.mistake}, {"remedy", finding.remedy()}};
+  json["failure"] = {{"rule", finding.rule},
+                     {"text", finding.text},
+                     {"mistake", finding.mistake},
+                     {"remedy", finding.remedy()}};
   json["failure"]["application"] = subject_of(result).name;
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
@@ -320,7 +359,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
 
 std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   std::vector<reports::TestCase> cases;
-  if (result.search.without_faults.runs > 0) cases.push_back(test_case_of(result.search.without_faults, result));
+  if (result.search.without_faults.runs > 0)
+    cases.push_back(test_case_of(result.search.without_faults, result));
   for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
   return cases;
 }

@@ -32,11 +32,14 @@ struct AppResult {
   std::vector<harness::Program> applications{};
   const harness::Baseline* baseline = nullptr;
   std::uint64_t baseline_runs = 0;
-  std::string irregular_input_note{};  // The reason why no run with faults had transactions and gaps in its input. The note may be empty.
+  /// The reason why no run with faults had transactions and gaps in its input. The note may be
+  /// empty.
+  std::string irregular_input_note{};
   std::vector<reports::Row> conditions{};
   AppSearch search{};
   RunFinding finding{};  // The finding of search.worst.
-  std::optional<harness::Failure> failure{};  // The shrunk failure of search.worst, with its report page.
+  /// The shrunk failure of search.worst, with its report page.
+  std::optional<harness::Failure> failure{};
   double seconds = 0;
 
   ExitCode exit_code() const;

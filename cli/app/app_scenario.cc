@@ -26,7 +26,9 @@ Result<std::vector<harness::Warning>> chosen_warnings(const std::vector<std::str
   std::vector<harness::Warning> warnings;
   for (const std::string& name : names) {
     const std::optional<harness::Warning> warning = harness::named<harness::Warning>(name);
-    if (!warning) return Error(Errc::invalid_argument, "--fail-on: " + harness::unknown_word("warning", name, known));
+    if (!warning)
+      return Error(Errc::invalid_argument,
+                   "--fail-on: " + harness::unknown_word("warning", name, known));
     warnings.push_back(*warning);
   }
   return warnings;
@@ -39,7 +41,9 @@ Result<std::vector<std::string>> export_variables(const std::vector<std::string>
   for (const std::string& argument : arguments) {
     const std::size_t equals = argument.find('=');
     const std::string& name = names.emplace_back(argument.substr(0, equals));
-    if (name.empty()) return Error(Errc::invalid_argument, "--env: expected NAME=VALUE, or the name of a variable that is set");
+    if (name.empty())
+      return Error(Errc::invalid_argument,
+                   "--env: expected NAME=VALUE, or the name of a variable that is set");
     if (equals != std::string::npos) ::setenv(name.c_str(), argument.c_str() + equals + 1, 1);
   }
   return names;
@@ -84,13 +88,15 @@ Result<harness::Program> tested_program(const AppOptions& options) {
 Result<std::vector<harness::Program>> programs_named(const std::string& argument) {
   std::vector<harness::Program> programs;
   if (!argument.ends_with(".toml")) {
-    for (const std::string_view word : list_items(argument)) programs.push_back(TRY(harness::preset_for(word)));
+    for (const std::string_view word : list_items(argument))
+      programs.push_back(TRY(harness::preset_for(word)));
     return programs;
   }
 
   programs = TRY(harness::read_programs(TRY(harness::read_whole_input(argument)), argument));
   for (harness::Program& program : programs) {
-    if (program.built_in == harness::BuiltIn::none) program.directory = std::filesystem::current_path() / program.directory;
+    if (program.built_in == harness::BuiltIn::none)
+      program.directory = std::filesystem::current_path() / program.directory;
   }
   return programs;
 }
@@ -106,10 +112,12 @@ Result<> add_other_programs(const AppOptions& options, std::vector<harness::Prog
   for (harness::Program& program : programs) {
     if (program.built_in != harness::BuiltIn::http) continue;
     has_peer = true;
-    program.responses.insert(program.responses.begin(), options.responses.begin(), options.responses.end());
+    program.responses.insert(program.responses.begin(), options.responses.begin(),
+                             options.responses.end());
   }
   if (has_peer || options.responses.empty()) return {};
-  return Error(Errc::invalid_argument, "--respond: there is no HTTP peer; add --with http://HOST:PORT");
+  return Error(Errc::invalid_argument,
+               "--respond: there is no HTTP peer; add --with http://HOST:PORT");
 }
 
 Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
@@ -124,7 +132,8 @@ Result<> add_topics(const AppOptions& options, harness::KafkaSpec& spec) {
     if (std::ranges::count(spec.topics, name, &harness::Topic::name) > 0) continue;
     if (const auto legal = metadata::check_topic_name(name); !legal)
       return Error(Errc::invalid_argument, "'" + name + "': " + legal.error().message);
-    spec.topics.push_back({.name = name, .partitions = {options.partitions, options.partitions}, .config = {}});
+    spec.topics.push_back(
+        {.name = name, .partitions = {options.partitions, options.partitions}, .config = {}});
   }
   return {};
 }
@@ -134,7 +143,8 @@ std::string option_at(const std::string& path, const std::vector<harness::Progra
   std::string key = path.substr(path.find('.') + 1);
   if (key == "responses") return "--respond";
   for (std::size_t index = 1; index < programs.size(); ++index) {
-    if (path.starts_with(harness::item_path("program", index))) return "--with " + programs[index].name + ": " + key;
+    if (path.starts_with(harness::item_path("program", index)))
+      return "--with " + programs[index].name + ": " + key;
   }
 
   if (key == "count") return "--instances";
@@ -163,7 +173,8 @@ Result<harness::Scenario> fault_free_scenario(const AppOptions& options) {
 
   const std::vector<harness::Problem> problems = harness::problems_of(scenario);
   if (problems.empty()) return scenario;
-  return Error(Errc::invalid_argument, option_at(problems.front().path, spec.programs) + ": " + problems.front().message);
+  return Error(Errc::invalid_argument,
+               option_at(problems.front().path, spec.programs) + ": " + problems.front().message);
 }
 
 }  // namespace faultline::cli

@@ -16,7 +16,8 @@ ExitCode doctor(bool as_json) {
   const std::string verdict = is_ready ? "ready" : "not ready";
   std::FILE* const to = as_json ? stderr : stdout;
   fmt::print(to, "{}: this machine {} what `app` and scenarios with programs need\n\n",
-             coloured(to, is_ready ? Colour::green : Colour::red, verdict), is_ready ? "allows" : "refuses some of");
+             coloured(to, is_ready ? Colour::green : Colour::red, verdict),
+             is_ready ? "allows" : "refuses some of");
 
   nlohmann::ordered_json json{{"verdict", verdict}};
   for (const sim::process::Facility& facility : sim::process::facilities()) {

@@ -35,9 +35,13 @@ bool has_missed(const harness::PlannedRun& planned, const harness::SeedReport& r
 void add_run(KindResult& kind, const harness::SeedReport& report) {
   const bool has_failed = exit_code_of_run(report) != ExitCode::ok;
   ++kind.runs;
-  if (!has_failed) kind.most_duplicated = std::max(kind.most_duplicated, metric_of(report, "records_duplicated"));
-  if (!has_failed) kind.most_dead_letters = std::max(kind.most_dead_letters, metric_of(report, "dead_letters"));
-  if (!has_failed) kind.most_failed_requests = std::max(kind.most_failed_requests, metric_of(report, "requests_failed"));
+  if (!has_failed)
+    kind.most_duplicated = std::max(kind.most_duplicated, metric_of(report, "records_duplicated"));
+  if (!has_failed)
+    kind.most_dead_letters = std::max(kind.most_dead_letters, metric_of(report, "dead_letters"));
+  if (!has_failed)
+    kind.most_failed_requests =
+        std::max(kind.most_failed_requests, metric_of(report, "requests_failed"));
   if (has_failed && kind.failures++ == 0) kind.example = report;
   for (const harness::WarningInfo& info : harness::warning_infos()) {
     if (metric_of(report, metric_id_of(info.warning)) > 0) ++kind.warnings[info.warning];
@@ -53,7 +57,8 @@ void add_assertions(std::map<std::string, bool>& is_met, const harness::SeedRepo
 }
 
 int severity_of(const harness::SeedReport& report) {
-  if (exit_code_of_run(report) == ExitCode::safety_violated) return metric_of(report, "records_lost") > 0 ? 3 : 2;
+  if (exit_code_of_run(report) == ExitCode::safety_violated)
+    return metric_of(report, "records_lost") > 0 ? 3 : 2;
   return exit_code_of_run(report) == ExitCode::liveness_violated ? 1 : 0;
 }
 
@@ -69,21 +74,27 @@ class Search {
   Search(const AppOptions& options, const harness::FaultPlan& plan)
       : options_(options),
         plan_(plan),
-        budget_seconds_(options.budget_ns ? std::chrono::duration<double>(Duration(*options.budget_ns)).count()
-                                          : default_budget_seconds),
+        budget_seconds_(options.budget_ns
+                            ? std::chrono::duration<double>(Duration(*options.budget_ns)).count()
+                            : default_budget_seconds),
         wanted_(std::min<std::uint64_t>(options.runs, UINT64_MAX / 2)) {}
 
   void run() {
     const harness::PoolEvents events{
-        .on_result = [this](std::uint64_t number,
-                            const std::string& json) { take(number, harness::seed_report_from_json(json)); },
-        .on_crash = [this](std::uint64_t number,
-                           std::string how) { take(number, harness::report_of_crash(plan_.seed(number), std::move(how))); },
+        .on_result =
+            [this](std::uint64_t number, const std::string& json) {
+              take(number, harness::seed_report_from_json(json));
+            },
+        .on_crash =
+            [this](std::uint64_t number, std::string how) {
+              take(number, harness::report_of_crash(plan_.seed(number), std::move(how)));
+            },
         .on_tick = [this] { show_progress(); },
-        .enough = [this] { return interruption_.requested() || has_all_before(wanted_) || is_late(); }};
+        .enough =
+            [this] { return interruption_.requested() || has_all_before(wanted_) || is_late(); }};
     harness::run_in_workers(
-        {0, wanted_ - 1}, options_.tested.real_time ? 1 : options_.jobs, [this](std::uint64_t number) { return work(number); },
-        events);
+        {0, wanted_ - 1}, options_.tested.real_time ? 1 : options_.jobs,
+        [this](std::uint64_t number) { return work(number); }, events);
   }
 
   AppSearch sum_up(std::span<const harness::Aim> aims) const {
@@ -96,7 +107,8 @@ class Search {
     for (const harness::AimedKind& kind : harness::aimed_kinds()) {
       const bool is_chosen = std::ranges::count(aims, kind.aim) > 0;
       const bool is_planned =
-          kind.aim == harness::Aim::random || std::ranges::count(plan_.runs, kind.aim, &harness::PlannedRun::aim) > 0;
+          kind.aim == harness::Aim::random ||
+          std::ranges::count(plan_.runs, kind.aim, &harness::PlannedRun::aim) > 0;
       if (is_chosen || (kind.is_combination() && is_planned))
         rows[kind.aim] = {std::string(kind.name), std::string(kind.what), is_chosen, is_planned};
     }
@@ -110,14 +122,17 @@ class Search {
       if (number == 0 && !options_.tested.real_time) search.repeats = report.divergence.empty();
       add_assertions(search.assertions, report);
       if (has_missed(planned, report)) {
-        if (number < plan_.required && planned.aim != harness::Aim::pairs) ++search.required_runs_missed;
+        if (number < plan_.required && planned.aim != harness::Aim::pairs)
+          ++search.required_runs_missed;
         continue;
       }
       add_run(planned.aim ? rows.at(*planned.aim) : search.without_faults, report);
-      if (metric_of(report, harness::unavoidable_standstill_metric) > 0) search.has_unavoidable_standstill = true;
+      if (metric_of(report, harness::unavoidable_standstill_metric) > 0)
+        search.has_unavoidable_standstill = true;
 
       const bool is_worst = !search.worst || is_worse(report, search.worst->report);
-      if (exit_code_of_run(report) != ExitCode::ok && is_worst) search.worst = {plan_.scenario(number), report};
+      if (exit_code_of_run(report) != ExitCode::ok && is_worst)
+        search.worst = {plan_.scenario(number), report};
     }
     for (auto& [aim, row] : rows) search.kinds.push_back(std::move(row));
     return search;
@@ -126,9 +141,12 @@ class Search {
  private:
   /// This function runs in a worker process.
   std::string work(std::uint64_t number) const {
-    const auto run = [&] { return harness::run_scenario(plan_.scenario(number), plan_.seed(number)); };
+    const auto run = [&] {
+      return harness::run_scenario(plan_.scenario(number), plan_.seed(number));
+    };
     harness::SeedReport report = harness::report_of(run());
-    if (number == 0 && !options_.tested.real_time && run().hash != report.hash) report.divergence = "the hashes differ";
+    if (number == 0 && !options_.tested.real_time && run().hash != report.hash)
+      report.divergence = "the hashes differ";
     return harness::to_json(report);
   }
 
@@ -137,33 +155,44 @@ class Search {
   void take(std::uint64_t number, harness::SeedReport report) {
     if (exit_code_of_run(report) != ExitCode::ok) {
       if (failures_++ == 0) failed_after_seconds_ = progress_.seconds();
-      wanted_ = std::min(wanted_, std::max<std::uint64_t>(number + 1, options_.tested.real_time ? 0 : plan_.required));
+      wanted_ = std::min(wanted_, std::max<std::uint64_t>(
+                                      number + 1, options_.tested.real_time ? 0 : plan_.required));
     }
     reports_.emplace(number, std::move(report));
   }
 
   std::uint64_t made_before(std::uint64_t number) const {
-    return static_cast<std::uint64_t>(std::distance(reports_.begin(), reports_.lower_bound(number)));
+    return static_cast<std::uint64_t>(
+        std::distance(reports_.begin(), reports_.lower_bound(number)));
   }
   bool has_all_before(std::uint64_t number) const { return made_before(number) == number; }
   /// Returns the number of runs that must be made however long they take.
   std::uint64_t required() const {
-    return options_.budget_ns || failures_ > 0 ? 0 : std::min<std::uint64_t>(plan_.required, wanted_);
+    return options_.budget_ns || failures_ > 0 ? 0
+                                               : std::min<std::uint64_t>(plan_.required, wanted_);
   }
 
   double seconds_allowed() const {
     return failures_ == 0 ? budget_seconds_
-                          : std::min(budget_seconds_, failed_after_seconds_ + budget_seconds_ * share_after_failure);
+                          : std::min(budget_seconds_,
+                                     failed_after_seconds_ + budget_seconds_ * share_after_failure);
   }
-  bool is_late() const { return !reports_.empty() && has_all_before(required()) && progress_.seconds() >= seconds_allowed(); }
+  bool is_late() const {
+    return !reports_.empty() && has_all_before(required()) &&
+           progress_.seconds() >= seconds_allowed();
+  }
 
   void show_progress() {
     if (reports_.empty()) return progress_.show(0, "");
     const double seconds_per_run = progress_.seconds() / static_cast<double>(reports_.size());
-    const auto seconds_for = [&](std::uint64_t end) { return seconds_per_run * static_cast<double>(end - made_before(end)); };
+    const auto seconds_for = [&](std::uint64_t end) {
+      return seconds_per_run * static_cast<double>(end - made_before(end));
+    };
     const double left =
-        std::max(seconds_for(required()), std::min(seconds_allowed() - progress_.seconds(), seconds_for(wanted_)));
-    progress_.show(reports_.size(), fmt::format(", {} failed, about {:.0f} s left", failures_, left));
+        std::max(seconds_for(required()),
+                 std::min(seconds_allowed() - progress_.seconds(), seconds_for(wanted_)));
+    progress_.show(reports_.size(),
+                   fmt::format(", {} failed, about {:.0f} s left", failures_, left));
   }
 
   // Constant after construction.
@@ -193,7 +222,8 @@ ExitCode exit_code_of_run(const harness::SeedReport& report) {
   return report.outcome == liveness ? ExitCode::liveness_violated : ExitCode::safety_violated;
 }
 
-AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims) {
+AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan,
+                     std::span<const harness::Aim> aims) {
   Search search(options, plan);
   search.run();
   return search.sum_up(aims);

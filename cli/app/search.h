@@ -22,11 +22,11 @@ struct KindResult {
   bool is_planned = false;
   std::uint64_t runs = 0;  // The number of runs in which all faults of this kind were injected.
   std::uint64_t failures = 0;
-  std::uint64_t most_duplicated = 0;  // The highest duplicate count in a run that passed.
-  std::uint64_t most_dead_letters = 0;  // The highest dead-letter count in a run that passed.
+  std::uint64_t most_duplicated = 0;       // The highest duplicate count in a run that passed.
+  std::uint64_t most_dead_letters = 0;     // The highest dead-letter count in a run that passed.
   std::uint64_t most_failed_requests = 0;  // The most failed requests in a run that passed.
   std::map<harness::Warning, std::uint64_t> warnings{};  // The number of runs with each warning.
-  std::optional<harness::SeedReport> example{};  // The report of the first failed run.
+  std::optional<harness::SeedReport> example{};          // The report of the first failed run.
 
   bool is_untried() const { return is_chosen && is_planned && runs == 0; }
 };
@@ -37,7 +37,8 @@ struct FailedRun {
 };
 
 struct AppSearch {
-  KindResult without_faults;  // This row counts only the runs that reproduce a finding of a baseline.
+  /// This row counts only the runs that reproduce a finding of a baseline.
+  KindResult without_faults;
   std::vector<KindResult> kinds;
   std::optional<FailedRun> worst;
   std::uint64_t runs = 0;
@@ -51,7 +52,8 @@ struct AppSearch {
   std::map<std::string, bool> assertions{};
 };
 
-AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan, std::span<const harness::Aim> aims);
+AppSearch search_app(const AppOptions& options, const harness::FaultPlan& plan,
+                     std::span<const harness::Aim> aims);
 
 ExitCode exit_code_of_run(const harness::SeedReport& report);
 std::uint64_t metric_of(const harness::SeedReport& report, std::string_view id);

@@ -32,13 +32,14 @@ constexpr std::string_view hunt_word = "hunt";
 
 Result<> add_requirement(Assessment& assessment, const std::string& name) {
   using enum AssessColumn;
-  const std::map<std::string_view, std::vector<AssessColumn>> columns{{"no-loss", {lost}},
-                                                                      {"no-duplicates", {duplicated}},
-                                                                      {"no-reordering", {reordered}},
-                                                                      {"no-redelivery", {redelivered}},
-                                                                      {"no-failed-sends", {failed}},
-                                                                      {"at-least-once", {lost}},
-                                                                      {"exactly-once", {lost, duplicated, redelivered}}};
+  const std::map<std::string_view, std::vector<AssessColumn>> columns{
+      {"no-loss", {lost}},
+      {"no-duplicates", {duplicated}},
+      {"no-reordering", {reordered}},
+      {"no-redelivery", {redelivered}},
+      {"no-failed-sends", {failed}},
+      {"at-least-once", {lost}},
+      {"exactly-once", {lost, duplicated, redelivered}}};
   if (columns.contains(name)) {
     assessment.requirements.push_back({name, columns.at(name)});
     return {};
@@ -48,7 +49,8 @@ Result<> add_requirement(Assessment& assessment, const std::string& name) {
   std::vector<std::string_view> known{"max-outage=TIME"};
   for (const auto& [word, of_word] : columns) known.push_back(word);
   if (!name.starts_with(outage))
-    return Error(Errc::invalid_argument, "--guarantee: " + harness::unknown_word("guarantee", name, known));
+    return Error(Errc::invalid_argument,
+                 "--guarantee: " + harness::unknown_word("guarantee", name, known));
   assessment.standard.outage_max = harness::parse_duration(name.substr(outage.size()));
   if (assessment.standard.outage_max < 1ms)
     return Error(Errc::invalid_argument, "--guarantee " + name + ": expected a time such as 15s");
@@ -62,7 +64,8 @@ Result<std::vector<const StandardFault*>> chosen_faults(const std::vector<std::s
   std::vector<const StandardFault*> faults;
   for (const StandardFault& fault : harness::assess::standard_faults()) {
     known.push_back(fault.name);
-    if (names.empty() || faults.empty() || std::ranges::count(names, fault.name) > 0) faults.push_back(&fault);
+    if (names.empty() || faults.empty() || std::ranges::count(names, fault.name) > 0)
+      faults.push_back(&fault);
   }
 
   const std::span<const StandardFault> combinations = harness::assess::fault_combinations();
@@ -71,7 +74,8 @@ Result<std::vector<const StandardFault*>> chosen_faults(const std::vector<std::s
     if (combination != combinations.end()) {
       if (std::ranges::count(faults, &*combination) == 0) faults.push_back(&*combination);
     } else if (std::ranges::count(known, name) == 0) {
-      return Error(Errc::invalid_argument, "--faults: " + harness::unknown_word("fault", name, known));
+      return Error(Errc::invalid_argument,
+                   "--faults: " + harness::unknown_word("fault", name, known));
     }
   }
   return faults;
@@ -88,31 +92,43 @@ class AssessCommand {
   ExitCode run() {
     harness::assess::ReadSetup read;
     if (const ExitCode code = read_setup(options_, read); code != ExitCode::ok) return code;
-    if (const Result<> ready = prepare(std::move(read)); !ready) return give_up(ready.error(), ExitCode::usage);
+    if (const Result<> ready = prepare(std::move(read)); !ready)
+      return give_up(ready.error(), ExitCode::usage);
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     interruption_.emplace();
-    if (const Result<> measured = measure(); !measured) return give_up(measured.error(), ExitCode::internal);
+    if (const Result<> measured = measure(); !measured)
+      return give_up(measured.error(), ExitCode::internal);
     const auto [verdict, sentence] = assessment_.verdict();
-    fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour(), verdict), sentence, table_text(assessment_));
+    fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour(), verdict), sentence,
+               table_text(assessment_));
     std::fflush(to_);
-    if (const Result<> finished = finish(); !finished) return give_up(finished.error(), ExitCode::internal);
+    if (const Result<> finished = finish(); !finished)
+      return give_up(finished.error(), ExitCode::internal);
     fmt::print(to_, "\nPage: {}/index.html\n", options_.out);
-    if (options_.json) fmt::print("{}\n", assessment_json(assessment_, static_cast<int>(exit_code()), seconds()));
+    if (options_.json)
+      fmt::print("{}\n", assessment_json(assessment_, static_cast<int>(exit_code()), seconds()));
     return tell_ci(options_.ci, "assess", test_cases(), seconds(), exit_code());
   }
 
  private:
-  double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
-  bool has_aborted_runs() const { return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::first_aborted); }
+  double seconds() const {
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
+  }
+  bool has_aborted_runs() const {
+    return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::first_aborted);
+  }
 
   Colour colour() const {
-    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_aborted_runs()) return Colour::red;
-    return assessment_.bad_cells.empty() && assessment_.risks.empty() ? Colour::green : Colour::yellow;
+    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_aborted_runs())
+      return Colour::red;
+    return assessment_.bad_cells.empty() && assessment_.risks.empty() ? Colour::green
+                                                                      : Colour::yellow;
   }
 
   static ExitCode give_up(const Error& error, ExitCode code) {
     const bool is_interrupted = error == Errc::cancelled;
-    fmt::print(stderr, "faultline assess: {}\n", is_interrupted ? "interrupted before the table was complete" : error.detail);
+    fmt::print(stderr, "faultline assess: {}\n",
+               is_interrupted ? "interrupted before the table was complete" : error.detail);
     return is_interrupted ? ExitCode::interrupted : code;
   }
 
@@ -126,9 +142,11 @@ class AssessCommand {
     assessment_.sources = std::move(read.sources);
     assessment_.risks = risks_of(assessment_.setup);
     assessment_.assumptions = assumptions_of(assessment_.setup);
-    if (!read.knows_brokers) assessment_.assumptions.emplace_back("there are 3 brokers; --brokers gives another number");
+    if (!read.knows_brokers)
+      assessment_.assumptions.emplace_back("there are 3 brokers; --brokers gives another number");
 
-    if (options_.seeds.size() > seeds_of_fault_max) return Error(Errc::invalid_argument, "--seeds: expected at most 10000");
+    if (options_.seeds.size() > seeds_of_fault_max)
+      return Error(Errc::invalid_argument, "--seeds: expected at most 10000");
     for (const std::string& name : options_.guarantees) TRY(add_requirement(assessment_, name));
     faults_ = TRY(chosen_faults(options_.faults));
     const harness::Scenario model = TRY(harness::assess::model_of(assessment_.setup));
@@ -139,8 +157,11 @@ class AssessCommand {
       if (!with_fault(model, *fault, 1)) impossible.emplace_back(fault->title);
     }
     if (!impossible.empty() && !options_.faults.empty())
-      return Error(Errc::invalid_argument, fmt::format("--faults: '{}' is not possible in this cluster", impossible.front()));
-    if (!impossible.empty()) assessment_.model.push_back(reports::list_row("not possible", impossible));
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("--faults: '{}' is not possible in this cluster", impossible.front()));
+    if (!impossible.empty())
+      assessment_.model.push_back(reports::list_row("not possible", impossible));
 
     std::vector<std::string> files{"index.html"};
     for (const StandardFault* fault : faults_) files.push_back(fault->name + ".toml");
@@ -151,19 +172,24 @@ class AssessCommand {
     assessment_.rows = TRY(measure_rows(runs_, assessment_.setup, faults_, options_.seeds));
     if (!hunts_) return {};
 
-    const harness::assess::Hunt hunt = TRY(hunt_combinations(runs_, assessment_.setup, assessment_.rows, options_.seeds.first));
+    const harness::assess::Hunt hunt =
+        TRY(hunt_combinations(runs_, assessment_.setup, assessment_.rows, options_.seeds.first));
     for (const StandardFault* found : hunt.found) {
       if (std::ranges::count(faults_, found) == 0) faults_.push_back(found);
     }
     assessment_.rows = TRY(measure_rows(runs_, assessment_.setup, faults_, options_.seeds));
     assessment_.model.push_back(
-        {"hunt", fmt::format("{} of two or three faults, which added {}", harness::counted(hunt.runs, "combination"),
-                             hunt.found.empty() ? "no row" : harness::counted(std::ssize(hunt.found), "row"))});
+        {"hunt",
+         fmt::format(
+             "{} of two or three faults, which added {}",
+             harness::counted(hunt.runs, "combination"),
+             hunt.found.empty() ? "no row" : harness::counted(std::ssize(hunt.found), "row"))});
     return {};
   }
 
   Result<> measure() {
-    progress_.emplace(faults_.size() * options_.seeds.size() + (hunts_ ? harness::assess::fault_combinations().size() : 0),
+    progress_.emplace(faults_.size() * options_.seeds.size() +
+                          (hunts_ ? harness::assess::fault_combinations().size() : 0),
                       "runs");
     const Result<> measured = measure_table();
     progress_.reset();
@@ -171,7 +197,8 @@ class AssessCommand {
 
     for (const AssessColumn column : harness::assess::all_columns) {
       for (const Assessment::FaultRow& row : assessment_.rows) {
-        if (assessment_.standard.is_bad(row, column)) assessment_.bad_cells.push_back({&row, column});
+        if (assessment_.standard.is_bad(row, column))
+          assessment_.bad_cells.push_back({&row, column});
       }
     }
     return {};
@@ -181,9 +208,13 @@ class AssessCommand {
   // Ctrl-C keeps the results so far.
   Result<> finish() {
     for (const Assessment::FaultRow& row : assessment_.rows) {
-      const std::uint64_t seed = row.first_aborted() != nullptr ? row.first_aborted()->seed : row.worst(AssessColumn::lost).seed;
-      const std::string head = fmt::format("# {}. To repeat the run: faultline run FILE --seed {}\n", row.fault->title, seed);
-      const harness::Scenario scenario = TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
+      const std::uint64_t seed = row.first_aborted() != nullptr
+                                     ? row.first_aborted()->seed
+                                     : row.worst(AssessColumn::lost).seed;
+      const std::string head = fmt::format(
+          "# {}. To repeat the run: faultline run FILE --seed {}\n", row.fault->title, seed);
+      const harness::Scenario scenario =
+          TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
       TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
                                head + harness::write_scenario(scenario)));
     }
@@ -200,17 +231,21 @@ class AssessCommand {
 
     if (searched) shrink_cells();
     if (!searched && searched.error() != Errc::cancelled) return searched;
-    if (interruption_->requested()) fmt::print(to_, "\nInterrupted: some remedies or shrunk runs are missing.\n");
+    if (interruption_->requested())
+      fmt::print(to_, "\nInterrupted: some remedies or shrunk runs are missing.\n");
     return write_page();
   }
 
-  Result<> write_page() const { return harness::save_output(options_.out + "/index.html", assessment_html(assessment_)); }
+  Result<> write_page() const {
+    return harness::save_output(options_.out + "/index.html", assessment_html(assessment_));
+  }
 
   Result<> find_remedies() {
     harness::assess::RemedySearch search(runs_, assessment_.setup, assessment_.standard);
     std::vector<std::vector<harness::assess::Change>> remedies;
     for (Assessment::BadCell& cell : assessment_.bad_cells) {
-      doing_ = fmt::format(", proving remedies: {}, {}", cell.row->fault->name, to_string(cell.column));
+      doing_ =
+          fmt::format(", proving remedies: {}, {}", cell.row->fault->name, to_string(cell.column));
       cell.remedy = TRY(search.find(*cell.row, cell.column));
       remedies.push_back(*cell.remedy);
     }
@@ -219,8 +254,8 @@ class AssessCommand {
     }
 
     doing_ = ", running the table with the recommended settings";
-    assessment_.recommendation =
-        TRY(recommend(runs_, assessment_.setup, assessment_.rows, remedies, assessment_.standard, hunts_));
+    assessment_.recommendation = TRY(recommend(runs_, assessment_.setup, assessment_.rows, remedies,
+                                               assessment_.standard, hunts_));
     return {};
   }
 
@@ -228,7 +263,8 @@ class AssessCommand {
     std::vector<Assessment::BadCell*> cells;
     std::set<std::pair<AssessColumn, std::string>> causes;
     for (Assessment::BadCell& cell : assessment_.bad_cells) {
-      if (cells.size() < shrunk_cells_max && causes.emplace(cell.column, remedy_text(cell)).second) cells.push_back(&cell);
+      if (cells.size() < shrunk_cells_max && causes.emplace(cell.column, remedy_text(cell)).second)
+        cells.push_back(&cell);
     }
     return cells;
   }
@@ -240,7 +276,8 @@ class AssessCommand {
       Assessment::BadCell& cell = *cells[i];
       std::string folder = fmt::format("{}-{}", cell.row->fault->name, to_string(cell.column));
       std::ranges::replace(folder, ' ', '-');
-      harness::Failure failure = failure_of(assessment_.setup, *cell.row, cell.column, assessment_.standard);
+      harness::Failure failure =
+          failure_of(assessment_.setup, *cell.row, cell.column, assessment_.standard);
       failure.program = options_.program;
 
       const auto deadline = std::chrono::steady_clock::now() + cell_shrinking_time;
@@ -249,19 +286,28 @@ class AssessCommand {
           .out = options_.out + "/" + folder,
           .jobs = options_.jobs,
           .max_tries = 1,
-          .on_progress = [&](std::string_view, std::uint64_t) { progress.show(i, ", shrinking their worst runs"); },
-          .stop = [&] { return interruption_->requested() || std::chrono::steady_clock::now() > deadline; }};
+          .on_progress = [&](std::string_view,
+                             std::uint64_t) { progress.show(i, ", shrinking their worst runs"); },
+          .stop =
+              [&] {
+                return interruption_->requested() || std::chrono::steady_clock::now() > deadline;
+              }};
 
       // Without a rule the shrinker would follow another finding of the run.
-      Result<harness::Failure> known = failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
-      if (!known && !interruption_->requested()) known = investigate(failure, {.out = how.out, .must_fail = false});
+      Result<harness::Failure> known =
+          failure.rule.empty() ? Error(Errc::not_found) : investigate(failure, how);
+      if (!known && !interruption_->requested())
+        known = investigate(failure, {.out = how.out, .must_fail = false});
       if (known) cell.page = folder + "/report.html";
-      if (!known && !interruption_->requested()) progress.say(fmt::format("no page for {}: {}", folder, known.error().detail));
+      if (!known && !interruption_->requested())
+        progress.say(fmt::format("no page for {}: {}", folder, known.error().detail));
     }
   }
 
   ExitCode exit_code() const {
-    const auto is_unmet = [&](const Assessment::Requirement& one) { return !assessment_.faults_with(one.columns).empty(); };
+    const auto is_unmet = [&](const Assessment::Requirement& one) {
+      return !assessment_.faults_with(one.columns).empty();
+    };
     if (std::ranges::any_of(assessment_.requirements, is_unmet)) return ExitCode::failed;
     return has_aborted_runs() ? ExitCode::no_verdict : ExitCode::ok;
   }
@@ -272,13 +318,14 @@ class AssessCommand {
     using Status = reports::TestCase::Status;
     std::vector<reports::TestCase> cases;
     for (const Assessment::FaultRow& row : assessment_.rows) {
-      reports::TestCase& one = cases.emplace_back(reports::TestCase{.name = row.fault->title, .message = abort_text(row)});
+      reports::TestCase& one = cases.emplace_back(
+          reports::TestCase{.name = row.fault->title, .message = abort_text(row)});
       if (row.first_aborted() != nullptr) one.status = Status::error;
 
       for (const Assessment::BadCell& cell : assessment_.bad_cells) {
         if (cell.row != &row) continue;
-        one.message +=
-            fmt::format("{}{} {}", one.message.empty() ? "" : ", ", to_string(cell.column), median_and_worst(row, cell.column));
+        one.message += fmt::format("{}{} {}", one.message.empty() ? "" : ", ",
+                                   to_string(cell.column), median_and_worst(row, cell.column));
         if (cell.remedy) one.details += remedy_text(cell) + "\n";
         if (one.status == Status::passed) one.status = Status::affected;
         for (const Assessment::Requirement& requirement : assessment_.requirements) {
@@ -290,8 +337,9 @@ class AssessCommand {
     }
 
     for (const reports::Row& warning : warning_rows(assessment_))
-      cases.push_back(
-          {.name = warning.text.substr(0, warning.text.find(':')), .status = Status::affected, .message = warning.text});
+      cases.push_back({.name = warning.text.substr(0, warning.text.find(':')),
+                       .status = Status::affected,
+                       .message = warning.text});
     return cases;
   }
 

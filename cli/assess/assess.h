@@ -1,5 +1,5 @@
-// `faultline assess`: can a Kafka with these settings lose records, how long is it down, and what should be changed?
-// harness/systems/kafka/assess does the work. Guide: docs/testing/assess.md.
+// `faultline assess`: can a Kafka with these settings lose records, how long is it down, and what
+// should be changed? harness/systems/kafka/assess does the work. Guide: docs/testing/assess.md.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,15 @@ namespace faultline::cli {
 
 struct AssessOptions {
   std::string program;  // The name by which Faultline itself was invoked.
-  // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also have the topic's name.
+  // Each of the next four has files, "-" for the standard input, and KEY=VALUE. `topic` may also
+  // have the topic's name.
   std::vector<std::string> broker;
   std::vector<std::string> topic;
   std::vector<std::string> producer;
   std::vector<std::string> consumer;
-  std::vector<std::string> config;  // The files with settings for any role.
+  std::vector<std::string> config;    // The files with settings for any role.
   std::vector<std::string> settings;  // The KEY=VALUE settings for any role.
-  ClientOptions cluster;  // The cluster to read the settings from.
+  ClientOptions cluster;              // The cluster to read the settings from.
   std::string topic_name;  // The value of --topic-name, the earlier spelling of --topic NAME.
   // Each of the next five is 0 or empty if the files or the cluster decide.
   std::int64_t brokers = 0;
@@ -30,8 +31,11 @@ struct AssessOptions {
   std::int64_t replication_factor = 0;
   std::int64_t partitions = 0;
   std::string like;
-  std::string client;  // The client library, "java" or "librdkafka". If empty, it is detected from the setting names in the files.
-  std::string commit;  // The commit order, "after" or "before". The default is "after" if auto-commit is off.
+  /// The client library, "java" or "librdkafka". If empty, it is detected from the setting names in
+  /// the files.
+  std::string client;
+  /// The commit order, "after" or "before". The default is "after" if auto-commit is off.
+  std::string commit;
   std::int64_t work_ns = 0;
   std::vector<std::string> faults;  // An empty list selects all faults.
   std::vector<std::string> guarantees;

@@ -24,16 +24,21 @@ std::string worst_outage_text(const Assessment& assessment) {
   std::tuple<bool, bool, std::int64_t> worst{false, false, -1};
   std::string text;
   for (const Assessment::FaultRow& row : assessment.rows) {
-    if (row.fault->steps.empty() && !assessment.standard.is_bad(row, Assessment::Column::no_writes)) continue;
-    for (const Assessment::Column column : {Assessment::Column::no_writes, Assessment::Column::no_reads}) {
+    if (row.fault->steps.empty() && !assessment.standard.is_bad(row, Assessment::Column::no_writes))
+      continue;
+    for (const Assessment::Column column :
+         {Assessment::Column::no_writes, Assessment::Column::no_reads}) {
       const std::int64_t length_ms = row.worst(column)[column];
       // While no writes are accepted, there is nothing to read. So the write outage is reported
       // unless the read outage is much longer.
-      const std::int64_t weight = column == Assessment::Column::no_writes ? length_ms + length_ms / 5 : length_ms;
-      const std::tuple rank{assessment.standard.is_bad(row, column), row.fault->allows_failover(), weight};
+      const std::int64_t weight =
+          column == Assessment::Column::no_writes ? length_ms + length_ms / 5 : length_ms;
+      const std::tuple rank{assessment.standard.is_bad(row, column), row.fault->allows_failover(),
+                            weight};
       if (rank <= worst) continue;
       worst = rank;
-      text = fmt::format("; worst outage: {} for {} s ({})", to_string(column), (length_ms + 500) / 1000, row.fault->title);
+      text = fmt::format("; worst outage: {} for {} s ({})", to_string(column),
+                         (length_ms + 500) / 1000, row.fault->title);
     }
   }
   return text;
@@ -46,18 +51,22 @@ std::string source_text(const harness::assess::Source& source) {
   std::vector<std::string> items = source.facts;
   std::optional<harness::assess::Scope> role;
   for (const auto& [key, value] : source.values) {
-    items.push_back(fmt::format("{}{}={}", role == key.scope ? "" : fmt::format("{}: ", to_string(key.scope)), key.name, value));
+    items.push_back(fmt::format("{}{}={}",
+                                role == key.scope ? "" : fmt::format("{}: ", to_string(key.scope)),
+                                key.name, value));
     role = key.scope;
   }
   if (items.empty()) items.emplace_back("no setting that affects the result");
-  return fmt::format("{}{}: {}", source.name, source.format.empty() ? "" : " (" + source.format + ")", fmt::join(items, ", "));
+  return fmt::format("{}{}: {}", source.name,
+                     source.format.empty() ? "" : " (" + source.format + ")",
+                     fmt::join(items, ", "));
 }
 
 }  // namespace
 
 const Assessment::BadCell* Assessment::bad_cell(const FaultRow& row, Column column) const {
-  const auto found =
-      std::ranges::find_if(bad_cells, [&](const BadCell& cell) { return cell.row == &row && cell.column == column; });
+  const auto found = std::ranges::find_if(
+      bad_cells, [&](const BadCell& cell) { return cell.row == &row && cell.column == column; });
   return found == bad_cells.end() ? nullptr : &*found;
 }
 
@@ -71,10 +80,13 @@ std::vector<std::string> Assessment::faults_with(const std::vector<Column>& colu
 }
 
 bool Assessment::is_compared(const FaultRow& row) const {
-  if (setup.like == harness::Like::faultline) return true;  // Faultline's simulated broker is the same as its real broker.
+  // Faultline's simulated broker is the same as its real broker.
+  if (setup.like == harness::Like::faultline) return true;
   using harness::assess::Scope;
   // In the experiments, the controller is also a broker, and the group uses the classic protocol.
-  if (row.fault->hits_controller() && setup.text(Scope::broker, "process.roles") != "broker,controller") return false;
+  if (row.fault->hits_controller() &&
+      setup.text(Scope::broker, "process.roles") != "broker,controller")
+    return false;
   if (setup.text(Scope::consumer, "group.protocol") == "consumer") return false;
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;
 }
@@ -82,47 +94,62 @@ bool Assessment::is_compared(const FaultRow& row) const {
 std::pair<std::string, std::string> Assessment::verdict() const {
   constexpr std::size_t named_max = 2;
   const std::vector<std::string> losing = faults_with({Column::lost});
-  const auto faults = std::ranges::count_if(
-      rows, [](const FaultRow& row) { return row.fault->shape != harness::assess::StandardFault::Shape::none; });
-  const std::string warnings = risks.empty() ? "" : "; " + harness::counted(std::ssize(risks), "warning");
+  const auto faults = std::ranges::count_if(rows, [](const FaultRow& row) {
+    return row.fault->shape != harness::assess::StandardFault::Shape::none;
+  });
+  const std::string warnings =
+      risks.empty() ? "" : "; " + harness::counted(std::ssize(risks), "warning");
   const std::string ending = worst_outage_text(*this) + warnings;
   if (!losing.empty()) {
-    const std::string titles = losing.size() > named_max ? "" : fmt::format(" ({})", fmt::join(losing, "; "));
-    return {"records can be lost",
-            fmt::format("under {} of {}{}{}", losing.size(), harness::counted(faults, "fault"), titles, ending)};
+    const std::string titles =
+        losing.size() > named_max ? "" : fmt::format(" ({})", fmt::join(losing, "; "));
+    return {"records can be lost", fmt::format("under {} of {}{}{}", losing.size(),
+                                               harness::counted(faults, "fault"), titles, ending)};
   }
-  if (std::ranges::any_of(rows, &FaultRow::first_aborted)) return {"no verdict", "because some runs gave no result"};
+  if (std::ranges::any_of(rows, &FaultRow::first_aborted))
+    return {"no verdict", "because some runs gave no result"};
 
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
-  for (const Column column : {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
-    if (const std::size_t count = faults_with({column}).size()) rest += fmt::format("; {} under {}", to_string(column), count);
+  for (const Column column :
+       {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
+    if (const std::size_t count = faults_with({column}).size())
+      rest += fmt::format("; {} under {}", to_string(column), count);
   }
   return {"no record was lost", rest + ending};
 }
 
 std::string Assessment::comparison_note() const {
-  if (std::ranges::all_of(rows, [this](const FaultRow& row) { return is_compared(row); })) return {};
-  if (setup.like == harness::Like::kafka_3) return "not compared with real Apache Kafka: only the profile kafka-4 is";
+  if (std::ranges::all_of(rows, [this](const FaultRow& row) { return is_compared(row); }))
+    return {};
+  if (setup.like == harness::Like::kafka_3)
+    return "not compared with real Apache Kafka: only the profile kafka-4 is";
   if (!setup.librdkafka.empty())
-    return "not compared with real Apache Kafka: the simulated producer has librdkafka's defaults, but retries as Java's does";
-  return "not compared with real Apache Kafka; the other rows were, at its default timeouts (docs/testing/fidelity.md)";
+    return "not compared with real Apache Kafka: the simulated producer has librdkafka's defaults, "
+           "but retries as Java's does";
+  return "not compared with real Apache Kafka; the other rows were, at its default timeouts "
+         "(docs/testing/fidelity.md)";
 }
 
 std::string Assessment::result_of(const Requirement& requirement) const {
   const std::vector<std::string> faults = faults_with(requirement.columns);
   if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
-  if (std::ranges::any_of(rows, &FaultRow::first_aborted)) return "not known: some runs gave no result";
+  if (std::ranges::any_of(rows, &FaultRow::first_aborted))
+    return "not known: some runs gave no result";
   std::vector<std::string_view> exempt;
   for (const FaultRow& row : rows) {
-    if (is_outage(requirement.columns.front()) && !row.fault->allows_failover()) exempt.push_back(row.fault->title);
+    if (is_outage(requirement.columns.front()) && !row.fault->allows_failover())
+      exempt.push_back(row.fault->title);
   }
-  return exempt.empty() ? "met" : fmt::format("met; it does not apply to: {}", fmt::join(exempt, "; "));
+  return exempt.empty() ? "met"
+                        : fmt::format("met; it does not apply to: {}", fmt::join(exempt, "; "));
 }
 
 std::string median_and_worst(const Assessment::FaultRow& row, Assessment::Column column) {
   const std::int64_t worst = row.worst(column)[column];
-  if (!is_outage(column)) return worst == 0 ? "0" : fmt::format("{} / {}", row.median(column), worst);
-  return fmt::format("{:.1f} / {:.1f}", static_cast<double>(row.median(column)) / 1000, static_cast<double>(worst) / 1000);
+  if (!is_outage(column))
+    return worst == 0 ? "0" : fmt::format("{} / {}", row.median(column), worst);
+  return fmt::format("{:.1f} / {:.1f}", static_cast<double>(row.median(column)) / 1000,
+                     static_cast<double>(worst) / 1000);
 }
 
 std::string remedy_text(const Assessment::BadCell& cell) {
@@ -134,7 +161,8 @@ std::string remedy_text(const Assessment::BadCell& cell) {
 std::vector<reports::Row> source_rows(const Assessment& assessment) {
   using enum harness::assess::Scope;
   std::vector<reports::Row> rows;
-  for (const harness::assess::Source& source : assessment.sources) rows.push_back({"read", source_text(source)});
+  for (const harness::assess::Source& source : assessment.sources)
+    rows.push_back({"read", source_text(source)});
   if (rows.empty()) rows.push_back({"read", "no settings, so all have Kafka's defaults"});
 
   constexpr std::size_t ignored_max = 12;
@@ -145,17 +173,21 @@ std::vector<reports::Row> source_rows(const Assessment& assessment) {
       names.resize(ignored_max);
       names.push_back(fmt::format("and {} more (--json has all)", more));
     }
-    if (!names.empty()) rows.push_back({"ignored", fmt::format("{}: {}", to_string(scope), fmt::join(names, ", "))});
+    if (!names.empty())
+      rows.push_back({"ignored", fmt::format("{}: {}", to_string(scope), fmt::join(names, ", "))});
   }
 
-  for (const std::string& assumption : assessment.assumptions) rows.push_back({"assumed", assumption});
+  for (const std::string& assumption : assessment.assumptions)
+    rows.push_back({"assumed", assumption});
   return rows;
 }
 
 std::vector<reports::Row> warning_rows(const Assessment& assessment) {
   std::vector<reports::Row> rows;
   for (const harness::assess::Risk& risk : assessment.risks)
-    rows.push_back({"warning", risk.remedy ? fmt::format("{}. Set {}", risk.what, to_string(*risk.remedy)) : risk.what});
+    rows.push_back({"warning", risk.remedy
+                                   ? fmt::format("{}. Set {}", risk.what, to_string(*risk.remedy))
+                                   : risk.what});
   return rows;
 }
 
@@ -166,11 +198,14 @@ std::string abort_text(const Assessment::FaultRow& row) {
 
 std::string table_text(const Assessment& assessment) {
   std::vector<std::vector<std::string>> lines{{"FAULT"}};
-  for (const Assessment::Column column : all_columns) lines.back().push_back(in_capitals(to_string(column)));
+  for (const Assessment::Column column : all_columns)
+    lines.back().push_back(in_capitals(to_string(column)));
   for (const Assessment::FaultRow& row : assessment.rows) {
-    lines.push_back({(is_from_hunt(row) ? row.fault->name : row.fault->title) + (assessment.is_compared(row) ? "" : " *")});
+    lines.push_back({(is_from_hunt(row) ? row.fault->name : row.fault->title) +
+                     (assessment.is_compared(row) ? "" : " *")});
     for (const Assessment::Column column : all_columns)
-      lines.back().push_back((assessment.standard.is_bad(row, column) ? "! " : "") + median_and_worst(row, column));
+      lines.back().push_back((assessment.standard.is_bad(row, column) ? "! " : "") +
+                             median_and_worst(row, column));
   }
 
   std::vector<std::size_t> widths(lines.front().size());
@@ -181,19 +216,24 @@ std::string table_text(const Assessment& assessment) {
   std::string text = reports::rows_text(source_rows(assessment)) + "\n";
   for (const auto& cells : lines) {
     text += fmt::format("  {:<{}}", cells.front(), widths.front());
-    for (std::size_t i = 1; i < cells.size(); ++i) text += fmt::format("  {:>{}}", cells[i], widths[i]);
+    for (std::size_t i = 1; i < cells.size(); ++i)
+      text += fmt::format("  {:>{}}", cells[i], widths[i]);
     text += '\n';
   }
 
-  text += fmt::format("\n  Median / worst of {}: records, and seconds without service. A node is away for {}. ! is bad.\n",
-                      harness::counted(std::ssize(assessment.rows.front().runs), "run"),
-                      harness::in_seconds(harness::assess::fault_time));
-  if (const std::string note = assessment.comparison_note(); !note.empty()) text += "  * " + note + "\n";
+  text += fmt::format(
+      "\n  Median / worst of {}: records, and seconds without service. A node is away for {}. ! is "
+      "bad.\n",
+      harness::counted(std::ssize(assessment.rows.front().runs), "run"),
+      harness::in_seconds(harness::assess::fault_time));
+  if (const std::string note = assessment.comparison_note(); !note.empty())
+    text += "  * " + note + "\n";
 
   std::vector<reports::Row> rows = assessment.model;
   for (const Assessment::FaultRow& row : assessment.rows) {
     if (is_from_hunt(row)) rows.push_back({row.fault->name, row.fault->title});
-    if (row.first_aborted() != nullptr) rows.push_back({"no result", fmt::format("{}, {}", row.fault->title, abort_text(row))});
+    if (row.first_aborted() != nullptr)
+      rows.push_back({"no result", fmt::format("{}, {}", row.fault->title, abort_text(row))});
   }
   std::ranges::move(warning_rows(assessment), std::back_inserter(rows));
   for (const Assessment::Requirement& requirement : assessment.requirements)

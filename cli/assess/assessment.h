@@ -1,4 +1,5 @@
-// Assessment: all that `faultline assess` has found out, and the words for it. The terminal, the page and JSON show this value.
+// Assessment: all that `faultline assess` has found out, and the words for it. The terminal, the
+// page and JSON show this value.
 #pragma once
 
 #include <optional>

@@ -19,8 +19,11 @@ using reports::markup;
 std::string remedy_link(const Assessment::BadCell& cell) {
   std::string text;
   for (const harness::assess::Change& change : *cell.remedy)
-    text += element("span", change.key.name.starts_with("--") ? std::string(change.needs) : change.key.name + "=" + change.value);
-  return fmt::format(R"(<a class="remedy" href="#recommended">{}</a>)", text.empty() ? remedy_text(cell) : text);
+    text +=
+        element("span", change.key.name.starts_with("--") ? std::string(change.needs)
+                                                          : change.key.name + "=" + change.value);
+  return fmt::format(R"(<a class="remedy" href="#recommended">{}</a>)",
+                     text.empty() ? remedy_text(cell) : text);
 }
 
 std::string terms_html(const std::vector<reports::Row>& rows) {
@@ -29,22 +32,27 @@ std::string terms_html(const std::vector<reports::Row>& rows) {
   return html;
 }
 
-std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& row, Assessment::Column column) {
+std::string cell_html(const Assessment& assessment, const Assessment::FaultRow& row,
+                      Assessment::Column column) {
   const std::string text = markup(median_and_worst(row, column));
   const Assessment::BadCell* cell = assessment.bad_cell(row, column);
-  if (cell == nullptr) return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
-  const std::string metric = cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
-  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)", column == Assessment::Column::lost ? "loss" : "impact", metric,
+  if (cell == nullptr)
+    return fmt::format("<td{}>{}</td>", text == "0" ? R"( class="zero")" : "", text);
+  const std::string metric =
+      cell->page.empty() ? text : fmt::format(R"(<a href="{}">{}</a>)", markup(cell->page), text);
+  return fmt::format(R"(<td class="{}"><b>{}</b>{}</td>)",
+                     column == Assessment::Column::lost ? "loss" : "impact", metric,
                      cell->remedy ? remedy_link(*cell) : "");
 }
 
 std::string table_html(const Assessment& assessment) {
   std::string html;
   for (const Assessment::FaultRow& row : assessment.rows) {
-    html +=
-        fmt::format(R"(<tr><th><a href="{}.toml">{}</a>{}{}</th>)", row.fault->name, markup(row.fault->title),
-                    assessment.is_compared(row) ? "" : " *", row.first_aborted() == nullptr ? "" : element("mark", abort_text(row)));
-    for (const Assessment::Column column : harness::assess::all_columns) html += cell_html(assessment, row, column);
+    html += fmt::format(R"(<tr><th><a href="{}.toml">{}</a>{}{}</th>)", row.fault->name,
+                        markup(row.fault->title), assessment.is_compared(row) ? "" : " *",
+                        row.first_aborted() == nullptr ? "" : element("mark", abort_text(row)));
+    for (const Assessment::Column column : harness::assess::all_columns)
+      html += cell_html(assessment, row, column);
     html += "</tr>\n";
   }
   return html;
@@ -55,7 +63,8 @@ std::string recommendation_html(const Assessment& assessment) {
   const std::string properties = recommended_properties(assessment);
   const std::string terms = terms_html(recommendation_rows(assessment));
   if (properties.empty() && terms.empty()) return "";
-  return (properties.empty() ? "" : R"(<pre class="command">)" + markup(properties) + "</pre>") + "<dl>" + terms + "</dl>";
+  return (properties.empty() ? "" : R"(<pre class="command">)" + markup(properties) + "</pre>") +
+         "<dl>" + terms + "</dl>";
 }
 
 }  // namespace
@@ -64,27 +73,30 @@ std::string assessment_html(const Assessment& assessment) {
   const auto [verdict, sentence] = assessment.verdict();
   std::string requirements;
   for (const Assessment::Requirement& requirement : assessment.requirements)
-    requirements += element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
+    requirements +=
+        element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
 
-  const bool is_lossless = assessment.faults_with({Assessment::Column::lost}).empty() &&
-                           std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
+  const bool is_lossless =
+      assessment.faults_with({Assessment::Column::lost}).empty() &&
+      std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
   const std::size_t seeds = assessment.rows.front().runs.size();
 
-  return reports::fill_slots(reports::assets::assessment_html, {{"styles", std::string(reports::assets::styles)},
-                                                                {"tone", is_lossless && assessment.risks.empty() ? "good" : ""},
-                                                                {"verdict", markup(verdict)},
-                                                                {"sentence", markup(sentence)},
-                                                                {"behaviour", markup(assessment.model.front().text)},
-                                                                {"rows", table_html(assessment)},
-                                                                {"seeds", std::to_string(seeds)},
-                                                                {"sources", terms_html(source_rows(assessment))},
-                                                                {"warnings", terms_html(warning_rows(assessment))},
-                                                                {"fault_time", harness::in_seconds(harness::assess::fault_time)},
-                                                                {"comparison", markup(assessment.comparison_note())},
-                                                                {"requirements", requirements},
-                                                                {"remedies", recommendation_html(assessment)},
-                                                                {"model", terms_html(assessment.model)},
-                                                                {"build", markup(reports::assets::build)}});
+  return reports::fill_slots(reports::assets::assessment_html,
+                             {{"styles", std::string(reports::assets::styles)},
+                              {"tone", is_lossless && assessment.risks.empty() ? "good" : ""},
+                              {"verdict", markup(verdict)},
+                              {"sentence", markup(sentence)},
+                              {"behaviour", markup(assessment.model.front().text)},
+                              {"rows", table_html(assessment)},
+                              {"seeds", std::to_string(seeds)},
+                              {"sources", terms_html(source_rows(assessment))},
+                              {"warnings", terms_html(warning_rows(assessment))},
+                              {"fault_time", harness::in_seconds(harness::assess::fault_time)},
+                              {"comparison", markup(assessment.comparison_note())},
+                              {"requirements", requirements},
+                              {"remedies", recommendation_html(assessment)},
+                              {"model", terms_html(assessment.model)},
+                              {"build", markup(reports::assets::build)}});
 }
 
 }  // namespace faultline::cli

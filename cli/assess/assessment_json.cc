@@ -15,7 +15,8 @@ using nlohmann::ordered_json;
 ordered_json changes_json(std::span<const harness::assess::Change> changes) {
   ordered_json json = ordered_json::array();
   for (const harness::assess::Change& change : changes)
-    json.push_back({{"of", to_string(change.key.scope)}, {"key", change.key.name}, {"value", change.value}});
+    json.push_back(
+        {{"of", to_string(change.key.scope)}, {"key", change.key.name}, {"value", change.value}});
   return json;
 }
 
@@ -24,8 +25,10 @@ ordered_json sources_json(const Assessment& assessment) {
   for (const harness::assess::Source& source : assessment.sources) {
     std::vector<harness::assess::Change> settings;
     for (const auto& [key, value] : source.values) settings.push_back({key, value});
-    json.push_back(
-        {{"from", source.name}, {"format", source.format}, {"facts", source.facts}, {"settings", changes_json(settings)}});
+    json.push_back({{"from", source.name},
+                    {"format", source.format},
+                    {"facts", source.facts},
+                    {"settings", changes_json(settings)}});
   }
   return json;
 }
@@ -33,13 +36,17 @@ ordered_json sources_json(const Assessment& assessment) {
 ordered_json warnings_json(const Assessment& assessment) {
   ordered_json json = ordered_json::array();
   for (const harness::assess::Risk& risk : assessment.risks)
-    json.push_back({{"what", risk.what}, {"changes", risk.remedy ? changes_json({&*risk.remedy, 1}) : ordered_json::array()}});
+    json.push_back(
+        {{"what", risk.what},
+         {"changes", risk.remedy ? changes_json({&*risk.remedy, 1}) : ordered_json::array()}});
   return json;
 }
 
-ordered_json cell_json(const Assessment& assessment, const Assessment::FaultRow& row, Assessment::Column column) {
+ordered_json cell_json(const Assessment& assessment, const Assessment::FaultRow& row,
+                       Assessment::Column column) {
   const auto value = [&](std::int64_t measured) {
-    return is_outage(column) ? ordered_json(static_cast<double>(measured) / 1000) : ordered_json(measured);
+    return is_outage(column) ? ordered_json(static_cast<double>(measured) / 1000)
+                             : ordered_json(measured);
   };
   ordered_json json{{"median", value(row.median(column))},
                     {"worst", value(row.worst(column)[column])},
@@ -75,12 +82,13 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
   for (const auto scope : {broker, topic, producer, consumer})
     json["not_modelled"][to_string(scope)] = ignored_names(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
-    json["required"][requirement.name] = assessment.faults_with(requirement.columns).empty() &&
-                                         std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
+    json["required"][requirement.name] =
+        assessment.faults_with(requirement.columns).empty() &&
+        std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
 
   for (const Assessment::FaultRow& row : assessment.rows) {
-    ordered_json& cells =
-        json["faults"][row.fault->name] = {{"title", row.fault->title}, {"compared", assessment.is_compared(row)}};
+    ordered_json& cells = json["faults"][row.fault->name] = {
+        {"title", row.fault->title}, {"compared", assessment.is_compared(row)}};
     for (const Assessment::Column column : harness::assess::all_columns)
       cells[key_of(to_string(column))] = cell_json(assessment, row, column);
     if (row.first_aborted() != nullptr) cells["no_answer"] = abort_text(row);

@@ -24,10 +24,12 @@ class ClusterReader {
     if (topic.empty() && of_users.size() == 1) topic = of_users.front();
     if (topic.empty() && of_users.size() > 1)
       return Error(Errc::invalid_argument,
-                   fmt::format("the cluster has {} topics. Choose one with --topic NAME; `faultline health` names the risky ones",
+                   fmt::format("the cluster has {} topics. Choose one with --topic NAME; "
+                               "`faultline health` names the risky ones",
                                of_users.size()));
     if (!topic.empty() && !topics.contains(topic))
-      return Error(Errc::invalid_argument, fmt::format("--topic {}: the cluster has no such topic", topic));
+      return Error(Errc::invalid_argument,
+                   fmt::format("--topic {}: the cluster has no such topic", topic));
 
     for (const auto& [name, metadata] : topics) {
       if (name == topic || name.starts_with("__")) add_replicas(name, metadata);
@@ -43,7 +45,8 @@ class ClusterReader {
   using Scope = harness::assess::Scope;
 
   client::ClientResult<> read_brokers() {
-    const client::ClusterDescription described = TRY(cluster_.admin.describe_cluster(cluster_.deadline()));
+    const client::ClusterDescription described =
+        TRY(cluster_.admin.describe_cluster(cluster_.deadline()));
     std::set<std::string> racks;
     std::int32_t living = -1;
     for (const auto& [id, broker] : described.brokers) {
@@ -59,10 +62,14 @@ class ClusterReader {
   // Also skips the broker defaults, except for simulated settings, because Faultline's own defaults
   // differ from Kafka's.
   client::ClientResult<> read_settings(Scope scope, const client::ConfigResource& resource) {
-    for (const client::ConfigEntry& entry : TRY(cluster_.admin.describe_configs(resource, cluster_.deadline()))) {
-      const bool is_needed = !entry.is_default || (scope == Scope::broker && harness::assess::is_simulated({scope, entry.name}));
+    for (const client::ConfigEntry& entry :
+         TRY(cluster_.admin.describe_configs(resource, cluster_.deadline()))) {
+      const bool is_needed =
+          !entry.is_default ||
+          (scope == Scope::broker && harness::assess::is_simulated({scope, entry.name}));
       if (is_needed && entry.value)
-        file_.statements.push_back({scope, entry.name, *entry.value, 0, scope == Scope::topic ? resource.name : ""});
+        file_.statements.push_back(
+            {scope, entry.name, *entry.value, 0, scope == Scope::topic ? resource.name : ""});
     }
     return {};
   }
@@ -70,9 +77,12 @@ class ClusterReader {
   // The replication factor is taken from the partition with the fewest replicas.
   void add_replicas(const std::string& name, const client::TopicMetadata& topic) {
     std::size_t replicas = SIZE_MAX;
-    for (const auto& [index, partition] : topic.partitions) replicas = std::min(replicas, partition.replicas.size());
-    file_.statements.push_back({Scope::topic, "partitions", std::to_string(topic.partitions.size()), 0, name});
-    file_.statements.push_back({Scope::topic, "replication.factor", std::to_string(replicas), 0, name});
+    for (const auto& [index, partition] : topic.partitions)
+      replicas = std::min(replicas, partition.replicas.size());
+    file_.statements.push_back(
+        {Scope::topic, "partitions", std::to_string(topic.partitions.size()), 0, name});
+    file_.statements.push_back(
+        {Scope::topic, "replication.factor", std::to_string(replicas), 0, name});
   }
 
   // The simulation spreads replicas over all racks. If a real partition uses fewer racks, the
@@ -81,7 +91,8 @@ class ClusterReader {
     for (const auto& [index, partition] : topic.partitions) {
       std::set<std::string> racks;
       for (const std::int32_t replica : partition.replicas) racks.insert(racks_[replica]);
-      if (racks.size() < partition.replicas.size()) file_.racks = std::min<std::int64_t>(file_.racks, std::ssize(racks));
+      if (racks.size() < partition.replicas.size())
+        file_.racks = std::min<std::int64_t>(file_.racks, std::ssize(racks));
     }
   }
 
@@ -92,7 +103,8 @@ class ClusterReader {
 
 }  // namespace
 
-client::ClientResult<harness::assess::SettingsFile> read_cluster(const Administration& cluster, std::string topic) {
+client::ClientResult<harness::assess::SettingsFile> read_cluster(const Administration& cluster,
+                                                                 std::string topic) {
   return ClusterReader(cluster).read(std::move(topic));
 }
 

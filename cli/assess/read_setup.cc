@@ -13,7 +13,8 @@ namespace {
 
 class SetupArguments {
  public:
-  explicit SetupArguments(const AssessOptions& options) : options_(options), topic_(options.topic_name) {}
+  explicit SetupArguments(const AssessOptions& options)
+      : options_(options), topic_(options.topic_name) {}
 
   ExitCode read(harness::assess::ReadSetup& read) {
     if (const Result<> loaded = load_files(); !loaded) return refuse(loaded.error());
@@ -22,12 +23,15 @@ class SetupArguments {
       return std::ranges::count(file.settings.statements, topic_, &Statement::topic) > 0;
     };
     const bool names_topic_of_cluster = !topic_.empty() && std::ranges::none_of(files_, has_topic);
-    const bool implies_cluster = names_topic_of_cluster && options_.broker.empty() && options_.config.empty();
+    const bool implies_cluster =
+        names_topic_of_cluster && options_.broker.empty() && options_.config.empty();
     if (!options_.cluster.bootstrap.empty() || implies_cluster) {
       if (const ExitCode code = load_cluster(); code != ExitCode::ok) return code;
     } else if (names_topic_of_cluster) {
       return refuse(
-          {Errc::invalid_argument, fmt::format("--topic {}: no file has a topic of this name, and no such file exists", topic_)});
+          {Errc::invalid_argument,
+           fmt::format("--topic {}: no file has a topic of this name, and no such file exists",
+                       topic_)});
     }
 
     Result<harness::assess::ReadSetup> taken = take_all();
@@ -59,7 +63,8 @@ class SetupArguments {
 
   static bool is_file(const std::string& argument) {
     std::error_code ignored;
-    return argument == "-" || (std::filesystem::exists(argument, ignored) && !std::filesystem::is_directory(argument, ignored));
+    return argument == "-" || (std::filesystem::exists(argument, ignored) &&
+                               !std::filesystem::is_directory(argument, ignored));
   }
 
   Result<> load_files() {
@@ -71,13 +76,16 @@ class SetupArguments {
       for (const std::string& argument : *arguments) TRY(add_argument(role, argument));
     }
 
-    for (const std::string& setting : options_.settings) assignments_.push_back({"--set", std::nullopt, setting});
+    for (const std::string& setting : options_.settings)
+      assignments_.push_back({"--set", std::nullopt, setting});
     if (options_.replication_factor > 0)
-      assignments_.push_back(
-          {"--replication-factor", Scope::topic, fmt::format("replication.factor={}", options_.replication_factor)});
+      assignments_.push_back({"--replication-factor", Scope::topic,
+                              fmt::format("replication.factor={}", options_.replication_factor)});
     if (options_.partitions > 0)
-      assignments_.push_back({"--partitions", Scope::topic, fmt::format("partitions={}", options_.partitions)});
-    if (!options_.commit.empty()) assignments_.push_back({"--commit", Scope::consumer, "enable.auto.commit=false"});
+      assignments_.push_back(
+          {"--partitions", Scope::topic, fmt::format("partitions={}", options_.partitions)});
+    if (!options_.commit.empty())
+      assignments_.push_back({"--commit", Scope::consumer, "enable.auto.commit=false"});
     return {};
   }
 
@@ -89,9 +97,12 @@ class SetupArguments {
 
     const std::string ending = std::filesystem::path(argument).extension().string();
     const bool looks_like_file =
-        argument.find('/') != std::string::npos || harness::assess::is_among(ending, ".yaml .yml .json .txt .properties");
-    if (role != Scope::topic || is_file(argument) || looks_like_file) return load_file(argument, role);
-    if (!topic_.empty()) return Error(Errc::invalid_argument, "--topic: an assessment covers only one topic");
+        argument.find('/') != std::string::npos ||
+        harness::assess::is_among(ending, ".yaml .yml .json .txt .properties");
+    if (role != Scope::topic || is_file(argument) || looks_like_file)
+      return load_file(argument, role);
+    if (!topic_.empty())
+      return Error(Errc::invalid_argument, "--topic: an assessment covers only one topic");
     topic_ = argument;
     return {};
   }
@@ -103,30 +114,36 @@ class SetupArguments {
       std::string text = TRY(harness::read_whole_input(path == "-" ? "/dev/stdin" : path));
       texts_[path] = std::move(text);
     }
-    harness::assess::SettingsFile settings = TRY(harness::assess::read_settings_file(name, texts_.at(path), role));
+    harness::assess::SettingsFile settings =
+        TRY(harness::assess::read_settings_file(name, texts_.at(path), role));
     files_.push_back({name, role, std::move(settings)});
     return {};
   }
 
   ExitCode load_cluster() {
-    return administer("assess", options_.cluster, [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
-      harness::assess::SettingsFile settings = TRY(read_cluster(cluster, topic_));
-      const std::string& address = options_.cluster.bootstrap;
-      files_.insert(files_.begin(),
-                    {address.empty() ? "the cluster" : address.substr(0, address.find(',')), Scope::broker, std::move(settings)});
-      return ExitCode::ok;
-    });
+    return administer("assess", options_.cluster,
+                      [&](const Administration& cluster) -> client::ClientResult<ExitCode> {
+                        harness::assess::SettingsFile settings = TRY(read_cluster(cluster, topic_));
+                        const std::string& address = options_.cluster.bootstrap;
+                        files_.insert(
+                            files_.begin(),
+                            {address.empty() ? "the cluster" : address.substr(0, address.find(',')),
+                             Scope::broker, std::move(settings)});
+                        return ExitCode::ok;
+                      });
   }
 
   Result<harness::assess::ReadSetup> take_all() const {
     std::set<Scope> clients_with_file;
     for (const File& file : files_) {
-      if (file.role == Scope::producer || file.role == Scope::consumer) clients_with_file.insert(*file.role);
+      if (file.role == Scope::producer || file.role == Scope::consumer)
+        clients_with_file.insert(*file.role);
     }
 
     harness::assess::SetupReader reader(topic_, clients_with_file);
     for (const File& file : files_) TRY(reader.add_file(file.name, file.settings, file.role));
-    for (const Assignment& assignment : assignments_) TRY(reader.add_option(assignment.option, assignment.text, assignment.role));
+    for (const Assignment& assignment : assignments_)
+      TRY(reader.add_option(assignment.option, assignment.text, assignment.role));
     return std::move(reader).finish(options_.racks);
   }
 
@@ -150,6 +167,8 @@ class SetupArguments {
 
 }  // namespace
 
-ExitCode read_setup(const AssessOptions& options, harness::assess::ReadSetup& read) { return SetupArguments(options).read(read); }
+ExitCode read_setup(const AssessOptions& options, harness::assess::ReadSetup& read) {
+  return SetupArguments(options).read(read);
+}
 
 }  // namespace faultline::cli

@@ -19,7 +19,8 @@ std::string cells_text(Assessment::Column column, const std::vector<std::string>
 
 // Returns other advice for an impact that the recommended settings did not remove.
 std::string way_out_of(Assessment::Column column, const Assessment& assessment) {
-  if (column == Assessment::Column::redelivered) return ": process idempotently, or use transactions";
+  if (column == Assessment::Column::redelivered)
+    return ": process idempotently, or use transactions";
   return assessment.setup.brokers < 3 ? ": run three brokers" : "";
 }
 
@@ -32,9 +33,11 @@ std::string recommended_properties(const Assessment& assessment) {
     if (role != change.key.scope) text += fmt::format("# {}\n", to_string(change.key.scope));
     role = change.key.scope;
 
-    const bool is_property = change.key != harness::assess::rack_key && change.key != harness::assess::commit_order_key;
+    const bool is_property =
+        change.key != harness::assess::rack_key && change.key != harness::assess::commit_order_key;
     if (is_property) text += fmt::format("{}={}\n", change.key.name, change.value);
-    if (change.key == harness::assess::rack_key) text += fmt::format("# give broker.rack {}\n", change.value);
+    if (change.key == harness::assess::rack_key)
+      text += fmt::format("# give broker.rack {}\n", change.value);
     if (!change.needs.empty()) text += fmt::format("#   {}\n", change.needs);
   }
   return text;
@@ -42,15 +45,18 @@ std::string recommended_properties(const Assessment& assessment) {
 
 std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
   const harness::assess::Recommendation& recommendation = *assessment.recommendation;
-  const std::vector<Assessment::FaultRow>& after = recommendation.rows.empty() ? assessment.rows : recommendation.rows;
+  const std::vector<Assessment::FaultRow>& after =
+      recommendation.rows.empty() ? assessment.rows : recommendation.rows;
   std::vector<std::string> removed;
   std::vector<reports::Row> rows;
   for (const Assessment::Column column : harness::assess::all_columns) {
     std::vector<std::string> gone;
     std::vector<std::string> left;
     for (const Assessment::FaultRow& row : after) {
-      const auto before = std::ranges::find(assessment.rows, row.fault, &Assessment::FaultRow::fault);
-      const Assessment::BadCell* cell = before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
+      const auto before =
+          std::ranges::find(assessment.rows, row.fault, &Assessment::FaultRow::fault);
+      const Assessment::BadCell* cell =
+          before == assessment.rows.end() ? nullptr : assessment.bad_cell(*before, column);
       // The table was computed again with fewer seeds. A cell that has no remedy may be good with
       // those seeds by chance.
       const bool has_no_remedy = cell != nullptr && cell->remedy && cell->remedy->empty();
@@ -62,7 +68,8 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
       }
     }
     if (!gone.empty()) removed.push_back(cells_text(column, gone));
-    if (!left.empty()) rows.push_back({"what stays", cells_text(column, left) + way_out_of(column, assessment)});
+    if (!left.empty())
+      rows.push_back({"what stays", cells_text(column, left) + way_out_of(column, assessment)});
   }
   if (!removed.empty()) rows.insert(rows.begin(), {"they remove", harness::listed(removed)});
   if (recommendation.costs.empty()) return rows;
@@ -71,7 +78,8 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
   std::vector<std::string> costs = recommendation.costs;
   if (costs.size() > costs_max + 1) {
     costs.resize(costs_max);
-    costs.push_back(fmt::format("and {} more (--json has all)", recommendation.costs.size() - costs_max));
+    costs.push_back(
+        fmt::format("and {} more (--json has all)", recommendation.costs.size() - costs_max));
   }
   rows.push_back({"they cost", fmt::format("{}", fmt::join(costs, "; "))});
   return rows;
@@ -80,7 +88,8 @@ std::vector<reports::Row> recommendation_rows(const Assessment& assessment) {
 std::string recommendation_text(const Assessment& assessment) {
   if (!assessment.recommendation) return "";
   const std::string rows = reports::rows_text(recommendation_rows(assessment));
-  if (assessment.recommendation->changes.empty()) return rows.empty() ? "" : "\nNo setting helps here.\n" + rows;
+  if (assessment.recommendation->changes.empty())
+    return rows.empty() ? "" : "\nNo setting helps here.\n" + rows;
   return fmt::format("\nRecommended settings:\n\n{}\n{}", recommended_properties(assessment), rows);
 }
 

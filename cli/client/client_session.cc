@@ -29,13 +29,16 @@ Result<client::Properties> read_client_properties(Env& env, const std::string& p
 }  // namespace
 
 Result<> ClientSession::configure(Env& env) {
-  if (options_.timeout_ms <= 0) return Error(Errc::invalid_argument, "--timeout must be greater than zero");
+  if (options_.timeout_ms <= 0)
+    return Error(Errc::invalid_argument, "--timeout must be greater than zero");
   client::Properties properties = TRY(read_client_properties(env, options_.command_config));
   if (!options_.bootstrap.empty()) properties["bootstrap.servers"] = options_.bootstrap;
-  for (const std::string_view broker : list_items(properties.try_emplace("bootstrap.servers", "localhost:9092").first->second))
+  for (const std::string_view broker :
+       list_items(properties.try_emplace("bootstrap.servers", "localhost:9092").first->second))
     cluster_.bootstrap.push_back(TRY(parse_endpoint(broker)));
   if (properties.contains("client.id")) cluster_.connection.client_id = properties["client.id"];
-  cluster_.connection.security = std::make_shared<client::ClientSecurity>(TRY(client::security_of(properties)));
+  cluster_.connection.security =
+      std::make_shared<client::ClientSecurity>(TRY(client::security_of(properties)));
   TRY(cluster_.connection.security->tls_context(env));
   return cluster_.validate();
 }
@@ -66,10 +69,12 @@ ExitCode ClientSession::fail(std::string_view message) const {
 std::string ClientSession::explain(const client::ClientError& error) const {
   const bool refused = error.is_transport() && error.transport == Errc::connection_refused;
   if (refused) return to_string(error) + "; give the brokers' addresses with -b";
-  const bool may_lack_security = error.is_transport() &&
-                                 (error.transport == Errc::closed || error.transport == Errc::timed_out) &&
-                                 options_.command_config.empty();
-  return to_string(error) + (may_lack_security ? "; a port with TLS or a login needs --command-config" : "");
+  const bool may_lack_security =
+      error.is_transport() &&
+      (error.transport == Errc::closed || error.transport == Errc::timed_out) &&
+      options_.command_config.empty();
+  return to_string(error) +
+         (may_lack_security ? "; a port with TLS or a login needs --command-config" : "");
 }
 
 ExitCode ClientSession::fail(const client::ClientError& error) const {
@@ -79,8 +84,10 @@ ExitCode ClientSession::fail(const client::ClientError& error) const {
 
 ExitCode exit_code_of(const client::ClientError& error) {
   using enum Errc;
-  constexpr std::array without_response{timed_out, connection_refused, connection_reset, unreachable, closed};
-  const bool is_unreachable = error.is_transport() && std::ranges::count(without_response, error.transport.code) > 0;
+  constexpr std::array without_response{timed_out, connection_refused, connection_reset,
+                                        unreachable, closed};
+  const bool is_unreachable =
+      error.is_transport() && std::ranges::count(without_response, error.transport.code) > 0;
   return is_unreachable ? ExitCode::no_verdict : ExitCode::failed;
 }
 

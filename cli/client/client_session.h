@@ -18,13 +18,14 @@ struct ClientOptions {
   /// HOST:PORT,HOST:PORT; if empty, taken from the properties, or localhost:9092
   std::string bootstrap;
   std::int64_t timeout_ms = 10'000;  // The timeout of each operation.
-  std::string command_config;  // The path of a file with Kafka client properties.
+  std::string command_config;        // The path of a file with Kafka client properties.
 };
 
 /// One run of a client command. Messages go to stderr as "faultline COMMAND: ...".
 class ClientSession {
  public:
-  ClientSession(std::string_view command, const ClientOptions& options) : command_(command), options_(options) {}
+  ClientSession(std::string_view command, const ClientOptions& options)
+      : command_(command), options_(options) {}
 
   /// Runs `body` in the real world. Returns: the result of `body`, or `usage` if the options are
   /// invalid.

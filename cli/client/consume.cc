@@ -28,10 +28,12 @@ Result<Position> parse_position(std::string_view text) {
   if (text == "latest") return Position::latest();
   if (const auto offset = parse_number(text)) return Position::offset(*offset);
   if (text.starts_with(time_prefix)) {
-    if (const auto time = parse_number(text.substr(time_prefix.size()))) return Position::time(*time);
+    if (const auto time = parse_number(text.substr(time_prefix.size())))
+      return Position::time(*time);
   }
   return Error(Errc::invalid_argument,
-               "--from: expected earliest, latest, an offset or time:MILLISECONDS, got '" + std::string(text) + "'");
+               "--from: expected earliest, latest, an offset or time:MILLISECONDS, got '" +
+                   std::string(text) + "'");
 }
 
 /// Prints records according to a format string. The backslash escapes in the format are replaced
@@ -46,7 +48,8 @@ class Printer {
       const char next = i + 1 < format.size() ? format[i + 1] : '\0';
       if (format[i] == '%') {
         if (std::string_view("vkopTteh%").find(next) == std::string_view::npos || next == '\0') {
-          return Error(Errc::invalid_argument, "--format: expected one of v k o p t T e h % after '%'");
+          return Error(Errc::invalid_argument,
+                       "--format: expected one of v k o p t T e h % after '%'");
         }
         printer.parts_.push_back({true, next});
         ++i;
@@ -89,7 +92,8 @@ class Printer {
       case 'e': line += std::to_string(record.leader_epoch); return;
       case 'h':
         for (std::size_t i = 0; i < record.headers.size(); ++i) {
-          line += fmt::format("{}{}={}", i == 0 ? "" : ",", record.headers[i].key, text_of(record.headers[i].value));
+          line += fmt::format("{}{}={}", i == 0 ? "" : ",", record.headers[i].key,
+                              text_of(record.headers[i].value));
         }
         return;
       default: line += field;
@@ -105,13 +109,17 @@ void tell_retry(ClientSession& session, const ClientError& error, std::string& t
   if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
 }
 
-ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer, std::int64_t left) {
-  const auto give_up = [&](const ClientError& error) { return error.is_cancelled() ? ExitCode::ok : session.fail(error); };
+ExitCode print_records(ClientSession& session, RecordSource& source, const Printer& printer,
+                       std::int64_t left) {
+  const auto give_up = [&](const ClientError& error) {
+    return error.is_cancelled() ? ExitCode::ok : session.fail(error);
+  };
   if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
 
   std::string told;
   while (left != 0 && !source.at_end()) {
-    const ClientResult<Polled> polled = source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
+    const ClientResult<Polled> polled =
+        source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
     if (!polled) return give_up(polled.error());
 
     for (const ConsumerRecord& record : polled->records) printer.print(record);
@@ -124,9 +132,10 @@ ExitCode print_records(ClientSession& session, RecordSource& source, const Print
 
     if (!polled->errors.empty()) {
       const PartitionError& failed = polled->errors.front();
-      if (failed.error.code != protocol::ErrorCode::corrupt_message) return session.fail(failed.error);
-      return session.fail(
-          fmt::format("{}, at offset {}; the broker's log says what is damaged", to_string(failed.error), failed.position));
+      if (failed.error.code != protocol::ErrorCode::corrupt_message)
+        return session.fail(failed.error);
+      return session.fail(fmt::format("{}, at offset {}; the broker's log says what is damaged",
+                                      to_string(failed.error), failed.position));
     }
     if (polled->retrying.has_value()) tell_retry(session, *polled->retrying, told);
   }
@@ -136,23 +145,28 @@ ExitCode print_records(ClientSession& session, RecordSource& source, const Print
 Result<Isolation> parse_isolation(const std::string& text) {
   if (text == "read_committed") return Isolation::read_committed;
   if (text == "read_uncommitted") return Isolation::read_uncommitted;
-  return Error(Errc::invalid_argument, "--isolation-level: expected read_committed or read_uncommitted, got '" + text + "'");
+  return Error(
+      Errc::invalid_argument,
+      "--isolation-level: expected read_committed or read_uncommitted, got '" + text + "'");
 }
 
 Result<GroupProtocol> parse_group_protocol(const std::string& text) {
   if (text == "classic") return GroupProtocol::classic;
   if (text == "cooperative") return GroupProtocol::cooperative;
   if (text == "consumer") return GroupProtocol::consumer;
-  return Error(Errc::invalid_argument, "--group-protocol: expected classic, cooperative or consumer, got '" + text + "'");
+  return Error(Errc::invalid_argument,
+               "--group-protocol: expected classic, cooperative or consumer, got '" + text + "'");
 }
 
-Result<RecordSource::Config> configure_source(const ConsumeOptions& options, const ClusterConfig& cluster) {
+Result<RecordSource::Config> configure_source(const ConsumeOptions& options,
+                                              const ClusterConfig& cluster) {
   RecordSource::Config config;
   config.from = TRY(parse_position(options.from));
   config.consumer.cluster = cluster;
   config.consumer.cluster.auto_create_topics_allowed = false;
   config.consumer.isolation = TRY(parse_isolation(options.isolation_level));
-  config.consumer.offset_reset = config.from.kind == Position::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
+  config.consumer.offset_reset =
+      config.from.kind == Position::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
   if (!options.group.has_value()) return config;
   GroupConfig& group = config.group.emplace();
   group.group_id = *options.group;
@@ -174,8 +188,8 @@ ExitCode consume(const ConsumeOptions& options) {
     if (!printer) return session.usage(printer.error().detail);
     RecordSource source(session, env, options, *config);
     // An interrupt ends the command as the end of the input would.
-    const ExitCode code =
-        run_interruptibly(session, env, [&] { return print_records(session, source, *printer, options.count); });
+    const ExitCode code = run_interruptibly(
+        session, env, [&] { return print_records(session, source, *printer, options.count); });
     const ClientResult<> finished = source.finish();
     return finished ? code : session.fail(finished.error());
   });

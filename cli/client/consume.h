@@ -13,15 +13,19 @@ namespace faultline::cli {
 struct ConsumeOptions {
   ClientOptions client;
   std::string topic;
-  std::string from = "latest";  // The start position: earliest, latest, an offset, or time:MILLISECONDS.
+  /// The start position: earliest, latest, an offset, or time:MILLISECONDS.
+  std::string from = "latest";
   std::vector<std::int32_t> partitions;  // An empty list selects all partitions.
   std::optional<std::string> group;
   std::string group_protocol = "classic";  // classic, cooperative, consumer
   std::optional<std::string> instance_id;
   std::string isolation_level = "read_committed";  // The default is the same as in kcat.
   std::int64_t count = -1;  // The command stops after this many records. -1 means no limit.
-  bool exit_at_end = false;  // If true, the command stops at the end offsets that the partitions had when it started.
-  std::string format = "%v\\n";  // The placeholders are %v (value), %k (key), %o (offset), %p (partition), %t (topic), %T (timestamp), %e (epoch), %h (headers) and %%.
+  /// If true, the command stops at the end offsets that the partitions had when it started.
+  bool exit_at_end = false;
+  /// The placeholders are %v (value), %k (key), %o (offset), %p (partition), %t (topic), %T
+  /// (timestamp), %e (epoch), %h (headers) and %%.
+  std::string format = "%v\\n";
 };
 
 ExitCode consume(const ConsumeOptions& options);

@@ -1,4 +1,5 @@
-// Lets SIGINT and SIGTERM end one part of a client command, so that the command can still abort or commit after it.
+// Lets SIGINT and SIGTERM end one part of a client command, so that the command can still abort or
+// commit after it.
 #pragma once
 
 #include <functional>
@@ -9,7 +10,8 @@
 namespace faultline::cli {
 
 /// Runs `body` as a fiber, which a signal cancels. Suspends. Returns: what it returned.
-inline ExitCode run_interruptibly(ClientSession& session, Env& env, const std::function<ExitCode()>& body) {
+inline ExitCode run_interruptibly(ClientSession& session, Env& env,
+                                  const std::function<ExitCode()>& body) {
   ExitCode code = ExitCode::ok;
   TaskGroup work(env.tasks);
   TaskGroup signals(env.tasks);

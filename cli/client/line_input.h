@@ -54,7 +54,8 @@ class LineInput {
     at_ = 0;
     std::array<char, 65536> chunk;
     const ssize_t count = ::read(STDIN_FILENO, chunk.data(), chunk.size());
-    if (count < 0 && errno != EINTR && errno != EAGAIN) return Error(Errc::io_error, "cannot read stdin");
+    if (count < 0 && errno != EINTR && errno != EAGAIN)
+      return Error(Errc::io_error, "cannot read stdin");
     if (count == 0) at_end_ = true;
     if (count > 0) buffer_.append(chunk.data(), static_cast<std::size_t>(count));
     return {};

@@ -16,18 +16,21 @@ using namespace client;
 
 Result<protocol::Codec> parse_codec(std::string_view text) {
   for (const protocol::Codec codec :
-       {protocol::Codec::none, protocol::Codec::gzip, protocol::Codec::snappy, protocol::Codec::lz4, protocol::Codec::zstd}) {
+       {protocol::Codec::none, protocol::Codec::gzip, protocol::Codec::snappy, protocol::Codec::lz4,
+        protocol::Codec::zstd}) {
     if (text == protocol::to_string(codec)) return codec;
   }
-  return Error(Errc::invalid_argument,
-               "--compression: expected none, gzip, snappy, lz4 or zstd, got '" + std::string(text) + "'");
+  return Error(
+      Errc::invalid_argument,
+      "--compression: expected none, gzip, snappy, lz4 or zstd, got '" + std::string(text) + "'");
 }
 
 Result<std::int16_t> parse_acks(std::string_view text) {
   if (text == "all" || text == "-1") return std::int16_t{-1};
   if (text == "0") return std::int16_t{0};
   if (text == "1") return std::int16_t{1};
-  return Error(Errc::invalid_argument, "--acks: expected 0, 1 or all, got '" + std::string(text) + "'");
+  return Error(Errc::invalid_argument,
+               "--acks: expected 0, 1 or all, got '" + std::string(text) + "'");
 }
 
 Result<ProducerConfig> configure(const ProduceOptions& options, const ClusterConfig& cluster) {
@@ -61,7 +64,8 @@ class Production {
       ClientResult<Delivery> sent = producer_.send(record_of(**line));
       if (!sent) {
         report(true);
-        static_cast<void>(session_.fail(fmt::format("line {}: {}", line_, to_string(sent.error()))));
+        static_cast<void>(
+            session_.fail(fmt::format("line {}: {}", line_, to_string(sent.error()))));
         return exit_code_of(sent.error());
       }
       deliveries_.push_back(*std::move(sent));
@@ -80,7 +84,8 @@ class Production {
     ProducerRecord record;
     record.topic = options_.topic;
     record.partition = options_.partition;
-    const std::size_t at = options_.key_separator.empty() ? std::string_view::npos : line.find(options_.key_separator);
+    const std::size_t at =
+        options_.key_separator.empty() ? std::string_view::npos : line.find(options_.key_separator);
     if (at != std::string_view::npos) {
       record.key = Slice::copy_of(line.substr(0, at));
       line = line.substr(at + options_.key_separator.size());
@@ -98,9 +103,11 @@ class Production {
       ++settled_;
       if (!outcome) {
         if (code_ != ExitCode::failed) code_ = exit_code_of(outcome.error());
-        static_cast<void>(session_.fail(fmt::format("line {}: {}", settled_, to_string(outcome.error()))));
+        static_cast<void>(
+            session_.fail(fmt::format("line {}: {}", settled_, to_string(outcome.error()))));
       } else if (options_.verbose) {
-        fmt::print("{} {}{}\n", outcome->partition.partition, outcome->offset, outcome->maybe_duplicated ? " (maybe twice)" : "");
+        fmt::print("{} {}{}\n", outcome->partition.partition, outcome->offset,
+                   outcome->maybe_duplicated ? " (maybe twice)" : "");
       }
     }
     std::fflush(stdout);
@@ -116,18 +123,24 @@ class Production {
   ExitCode code_ = ExitCode::ok;  // A refusal counts before a missing response.
 };
 
-ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOptions& options, const ProducerConfig& config) {
-  const TransactionConfig transaction{*options.transactional_id, std::chrono::milliseconds(options.transaction_timeout_ms), {}};
-  if (const Result<> valid = transaction.validate(config); !valid) return session.usage(valid.error().detail);
+ExitCode produce_transaction(ClientSession& session, Env& env, const ProduceOptions& options,
+                             const ProducerConfig& config) {
+  const TransactionConfig transaction{
+      *options.transactional_id, std::chrono::milliseconds(options.transaction_timeout_ms), {}};
+  if (const Result<> valid = transaction.validate(config); !valid)
+    return session.usage(valid.error().detail);
   TransactionalProducer producer(env, config, transaction);
   ClientResult<> begun = producer.init(session.deadline(env));
   if (begun) begun = producer.begin(session.deadline(env));
   if (!begun) return session.fail(begun.error());
-  const ExitCode code = run_interruptibly(session, env, [&] { return Production(session, env, options, producer).run(); });
+  const ExitCode code = run_interruptibly(
+      session, env, [&] { return Production(session, env, options, producer).run(); });
   const bool commits = code == ExitCode::ok && !options.abort;
-  const ClientResult<> ended = commits ? producer.commit(session.deadline(env)) : producer.abort(session.deadline(env));
+  const ClientResult<> ended =
+      commits ? producer.commit(session.deadline(env)) : producer.abort(session.deadline(env));
   if (!ended)
-    return session.fail(fmt::format("cannot {} the transaction: {}", commits ? "commit" : "abort", to_string(ended.error())));
+    return session.fail(fmt::format("cannot {} the transaction: {}", commits ? "commit" : "abort",
+                                    to_string(ended.error())));
   return code == ExitCode::ok ? code : session.fail("the transaction was aborted");
 }
 
@@ -138,7 +151,8 @@ ExitCode produce(const ProduceOptions& options) {
   return session.run([&](Env& env) {
     const Result<ProducerConfig> config = configure(options, session.cluster());
     if (!config) return session.usage(config.error().detail);
-    if (options.transactional_id.has_value()) return produce_transaction(session, env, options, *config);
+    if (options.transactional_id.has_value())
+      return produce_transaction(session, env, options, *config);
     Producer producer(env, *config);
     return Production(session, env, options, producer).run();
   });

@@ -18,7 +18,7 @@ struct ProduceOptions {
   std::string acks = "all";                     // 0, 1, all
   std::optional<std::string> transactional_id;  // If set, all lines are sent in one transaction.
   std::int32_t transaction_timeout_ms = 60'000;
-  bool abort = false;  // If true, the transaction is aborted instead of committed.
+  bool abort = false;    // If true, the transaction is aborted instead of committed.
   bool verbose = false;  // If true, the partition and offset of each record are printed.
 };
 

@@ -13,7 +13,8 @@ constexpr Duration source_commit_interval = 1s;
 }  // namespace
 
 ClientResult<std::vector<TopicPartition>> RecordSource::partitions() {
-  std::vector<TopicPartition> all = TRY(consumer_.partitions_of(options_.topic, session_.deadline(env_)));
+  std::vector<TopicPartition> all =
+      TRY(consumer_.partitions_of(options_.topic, session_.deadline(env_)));
   if (options_.partitions.empty()) return all;
   std::vector<TopicPartition> chosen;
   for (const std::int32_t index : options_.partitions) {
@@ -29,7 +30,8 @@ ClientResult<> RecordSource::begin() {
   if (config_.group.has_value()) {
     GroupHooks hooks;
     hooks.find_positions = [this](const PartitionSet& given) { return find_positions(given); };
-    hooks.before_revoking = [this] { static_cast<void>(commit()); };  // Without this commit, the next owner of the partitions would print some records again.
+    // Without this commit, the next owner of the partitions would print some records again.
+    hooks.before_revoking = [this] { static_cast<void>(commit()); };
     member_.emplace(env_, config_.consumer, *config_.group, std::move(hooks));
   } else {
     consumer_.assign(wanted);
@@ -51,8 +53,8 @@ ClientResult<Positions> RecordSource::find_positions(const PartitionSet& partiti
 ClientResult<Polled> RecordSource::poll(std::size_t records_max) {
   ClientResult<> saved;
   if (member_.has_value() && env_.clock.now() >= next_commit_) saved = commit();
-  Polled polled =
-      TRY(member_.has_value() ? member_->poll(source_poll_wait, records_max) : consumer_.poll(source_poll_wait, records_max));
+  Polled polled = TRY(member_.has_value() ? member_->poll(source_poll_wait, records_max)
+                                          : consumer_.poll(source_poll_wait, records_max));
   if (!saved) polled.retrying = saved.error();
   if (!options_.exit_at_end) return polled;
   std::erase_if(polled.records, [this](const ConsumerRecord& record) {
@@ -73,7 +75,8 @@ bool RecordSource::at_end() const {
   return std::ranges::all_of(ends_, [&](const auto& end) {
     if (!member_.has_value()) return consumer_.position(end.first).value_or(-1) >= end.second;
     const auto position = positions.find(end.first);
-    return position == positions.end() ? !member_->owned().contains(end.first) : position->second >= end.second;
+    return position == positions.end() ? !member_->owned().contains(end.first)
+                                       : position->second >= end.second;
   });
 }
 

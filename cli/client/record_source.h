@@ -1,8 +1,8 @@
 // RecordSource supplies the records for `faultline consume`, either from the given partitions or
 // from those assigned to a group member.
 //
-// A member commits what the command has printed, and nothing beyond: once a second, before it gives partitions up, and at the
-// end.
+// A member commits what the command has printed, and nothing beyond: once a second, before it gives
+// partitions up, and at the end.
 #pragma once
 
 #include <optional>
@@ -17,12 +17,18 @@ class RecordSource {
   struct Config {
     client::ConsumerConfig consumer;
     std::optional<client::GroupConfig> group;
-    client::Position from;  // The start position. In a group, it applies only to partitions without a committed offset.
+    // The start position. In a group, it applies only to partitions without a committed offset.
+    client::Position from;
   };
 
   /// Requires: all arguments outlive this object.
-  RecordSource(ClientSession& session, Env& env, const ConsumeOptions& options, const Config& config)
-      : session_(session), env_(env), options_(options), config_(config), consumer_(env, config.consumer) {}
+  RecordSource(ClientSession& session, Env& env, const ConsumeOptions& options,
+               const Config& config)
+      : session_(session),
+        env_(env),
+        options_(options),
+        config_(config),
+        consumer_(env, config.consumer) {}
 
   /// Suspends, as poll() and finish() do.
   client::ClientResult<> begin();

@@ -24,8 +24,10 @@ constexpr std::int64_t status_timeout_ms = 5'000;
 
 ExitCode fail(const Error& error) {
   std::fflush(stdout);
-  fmt::print(stderr, "faultline cluster: {}\n", error.detail.empty() ? to_string(error) : error.detail);
-  const bool is_usage = error == Errc::invalid_argument || error == Errc::not_found || error == Errc::already_exists;
+  fmt::print(stderr, "faultline cluster: {}\n",
+             error.detail.empty() ? to_string(error) : error.detail);
+  const bool is_usage =
+      error == Errc::invalid_argument || error == Errc::not_found || error == Errc::already_exists;
   return is_usage ? ExitCode::usage : ExitCode::failed;
 }
 
@@ -41,10 +43,13 @@ void print_now(const std::string& line) {
 }
 
 /// Stops the nodes and prints the outcome. Returns true if no node had to be killed.
-Result<bool> stop(LocalCluster& cluster, const std::vector<std::int32_t>& ids, std::int64_t timeout_ms) {
-  const auto killed = TRY(cluster.stop(ids, timeout_ms, [](std::int32_t id) { print_now(fmt::format("node {} stopped", id)); }));
+Result<bool> stop(LocalCluster& cluster, const std::vector<std::int32_t>& ids,
+                  std::int64_t timeout_ms) {
+  const auto killed = TRY(cluster.stop(
+      ids, timeout_ms, [](std::int32_t id) { print_now(fmt::format("node {} stopped", id)); }));
   for (const std::int32_t id : killed)
-    fmt::print(stderr, "faultline cluster: node {} had not stopped after {} ms and was killed\n", id, timeout_ms);
+    fmt::print(stderr, "faultline cluster: node {} had not stopped after {} ms and was killed\n",
+               id, timeout_ms);
   return killed.empty();
 }
 
@@ -54,16 +59,20 @@ Result<std::unique_ptr<LocalCluster>> create_or_open(const ClusterOptions& optio
   Result<std::unique_ptr<LocalCluster>> present = LocalCluster::open(options.directory);
   if (!present && present.error() == Errc::not_found) {
     const std::int32_t brokers =
-        options.brokers == 0 && (options.zookeeper == 0 || options.controllers > 0) ? ClusterPlan{}.brokers : options.brokers;
-    return LocalCluster::create(
-        options.directory, {brokers, options.controllers, options.zookeeper, options.port, options.settings, options.secure});
+        options.brokers == 0 && (options.zookeeper == 0 || options.controllers > 0)
+            ? ClusterPlan{}.brokers
+            : options.brokers;
+    return LocalCluster::create(options.directory,
+                                {brokers, options.controllers, options.zookeeper, options.port,
+                                 options.settings, options.secure});
   }
-  const bool asks_for_more = options.brokers > 0 || options.controllers > 0 || options.zookeeper > 0 || options.port > 0 ||
+  const bool asks_for_more = options.brokers > 0 || options.controllers > 0 ||
+                             options.zookeeper > 0 || options.port > 0 ||
                              !options.settings.empty() || options.secure;
   if (present && asks_for_more)
-    return Error(Errc::already_exists,
-                 "there is a cluster in " + options.directory +
-                     " already; `up --dir` alone starts it again, or remove that directory to create a new one");
+    return Error(Errc::already_exists, "there is a cluster in " + options.directory +
+                                           " already; `up --dir` alone starts it again, or remove "
+                                           "that directory to create a new one");
   return present;
 }
 
@@ -74,7 +83,9 @@ Result<std::vector<std::int32_t>> nodes_to_start(const LocalCluster& cluster) {
   for (const auto& [id, node] : cluster.state().nodes) {
     const ProcessState state = state_of(node.process);
     if (state == ProcessState::paused)
-      return Error(Errc::closed, fmt::format("node {} is paused; `faultline cluster resume {}` resumes it", id, id));
+      return Error(
+          Errc::closed,
+          fmt::format("node {} is paused; `faultline cluster resume {}` resumes it", id, id));
     if (state == ProcessState::gone) ids.push_back(id);
   }
   return ids;
@@ -94,12 +105,15 @@ Result<> up(const ClusterOptions& options) {
     return ready.error();
   }
 
-  for (const std::vector<Endpoint>& addresses : {cluster->addresses(), cluster->zookeeper_addresses()}) {
+  for (const std::vector<Endpoint>& addresses :
+       {cluster->addresses(), cluster->zookeeper_addresses()}) {
     if (!addresses.empty()) print_now(bootstrap_of(addresses));
   }
   // Print to stderr, because scripts read the addresses from stdout.
   if (cluster->state().is_secure) {
-    fmt::print(stderr, "The administrator's client file is {0}:\n  faultline topic list --command-config {0}\n  kcat -F {0} -L\n",
+    fmt::print(stderr,
+               "The administrator's client file is {0}:\n  faultline topic list --command-config "
+               "{0}\n  kcat -F {0} -L\n",
                cluster->client_file());
   }
 
@@ -126,7 +140,9 @@ std::string_view roles_of(const ClusterNode& node) {
 
 /// Returns an empty string unless the node is a ZooKeeper server that is serving.
 std::string mode_of(const ClusterNode& node) {
-  return node.is_zookeeper && state_of(node.process) == ProcessState::running ? zookeeper_mode(node.listener) : "";
+  return node.is_zookeeper && state_of(node.process) == ProcessState::running
+             ? zookeeper_mode(node.listener)
+             : "";
 }
 
 bool has_clients(const ClusterNode& node) { return node.is_broker || node.is_zookeeper; }
@@ -134,55 +150,64 @@ bool has_clients(const ClusterNode& node) { return node.is_broker || node.is_zoo
 bool has_metrics(const ClusterNode& node) { return node.metrics_listener.port != 0; }
 
 ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
-  ordered_json json{{"bootstrap", bootstrap_of(cluster.addresses())},
-                    {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
-                    {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
-                    {"leaderless", view.leaderless},
-                    {"trouble", view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
-                    {"nodes", ordered_json::array()}};
+  ordered_json json{
+      {"bootstrap", bootstrap_of(cluster.addresses())},
+      {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
+      {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
+      {"leaderless", view.leaderless},
+      {"trouble", view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
+      {"nodes", ordered_json::array()}};
 
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
     const bool known = share != view.brokers.end();
     const std::string mode = mode_of(node);
-    json["nodes"].push_back({{"node", id},
-                             {"roles", roles_of(node)},
-                             {"pid", runs ? ordered_json(node.process.pid) : ordered_json()},
-                             {"state", word_for(node)},
-                             {"address", has_clients(node) ? ordered_json(to_string(node.listener)) : ordered_json()},
-                             {"metrics", has_metrics(node) ? ordered_json(to_string(node.metrics_listener)) : ordered_json()},
-                             {"serves", view.serves(id) || !mode.empty()},
-                             {"mode", mode.empty() ? ordered_json() : ordered_json(mode)},
-                             {"leads", known ? ordered_json(share->second.leads) : ordered_json()},
-                             {"replicas", known ? ordered_json(share->second.replicas) : ordered_json()}});
+    json["nodes"].push_back(
+        {{"node", id},
+         {"roles", roles_of(node)},
+         {"pid", runs ? ordered_json(node.process.pid) : ordered_json()},
+         {"state", word_for(node)},
+         {"address", has_clients(node) ? ordered_json(to_string(node.listener)) : ordered_json()},
+         {"metrics",
+          has_metrics(node) ? ordered_json(to_string(node.metrics_listener)) : ordered_json()},
+         {"serves", view.serves(id) || !mode.empty()},
+         {"mode", mode.empty() ? ordered_json() : ordered_json(mode)},
+         {"leads", known ? ordered_json(share->second.leads) : ordered_json()},
+         {"replicas", known ? ordered_json(share->second.replicas) : ordered_json()}});
   }
   return json;
 }
 
 void print_status(const LocalCluster& cluster, const ClusterView& view) {
-  Table table({"NODE", "ROLES", "PID", "STATE", "ADDRESS", "LEADS", "REPLICAS", "QUORUM", "METRICS"});
+  Table table(
+      {"NODE", "ROLES", "PID", "STATE", "ADDRESS", "LEADS", "REPLICAS", "QUORUM", "METRICS"});
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
     const bool known = share != view.brokers.end();
     const bool fenced = known && share->second.is_fenced;
     const std::string mode = view.quorum_leader == id ? "leader" : mode_of(node);
-    table.add({std::to_string(id), std::string(roles_of(node)), runs ? std::to_string(node.process.pid) : "-",
-               fmt::format("{}{}", word_for(node), fenced ? ", fenced" : ""), has_clients(node) ? to_string(node.listener) : "-",
-               known ? std::to_string(share->second.leads) : "-", known ? std::to_string(share->second.replicas) : "-",
-               mode.empty() ? "-" : mode, has_metrics(node) ? to_string(node.metrics_listener) : "-"});
+    table.add({std::to_string(id), std::string(roles_of(node)),
+               runs ? std::to_string(node.process.pid) : "-",
+               fmt::format("{}{}", word_for(node), fenced ? ", fenced" : ""),
+               has_clients(node) ? to_string(node.listener) : "-",
+               known ? std::to_string(share->second.leads) : "-",
+               known ? std::to_string(share->second.replicas) : "-", mode.empty() ? "-" : mode,
+               has_metrics(node) ? to_string(node.metrics_listener) : "-"});
   }
   table.print();
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
-  if (!view.failure_reason.empty()) fmt::print("the leaders are unknown: {}\n", view.failure_reason);
+  if (!view.failure_reason.empty())
+    fmt::print("the leaders are unknown: {}\n", view.failure_reason);
 }
 
 Result<> status(const ClusterOptions& options) {
   const std::unique_ptr<const LocalCluster> cluster = TRY(LocalCluster::peek(options.directory));
   const bool has_brokers = cluster->zookeeper_addresses().size() < cluster->state().nodes.size();
   const ClusterView view =
-      has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms, cluster->client_file()) : ClusterView();
+      has_brokers ? look_at_cluster(cluster->addresses(), status_timeout_ms, cluster->client_file())
+                  : ClusterView();
   if (options.json) {
     fmt::print("{}\n", reports::json_text(status_json(*cluster, view), 2));
   } else {
@@ -194,10 +219,12 @@ Result<> status(const ClusterOptions& options) {
 // ---- one node ----
 
 Error of_node(const Error& error, std::int32_t id) {
-  return Error(error == Errc::not_found ? Errc::closed : error.code, fmt::format("node {}: {}", id, error.detail));
+  return Error(error == Errc::not_found ? Errc::closed : error.code,
+               fmt::format("node {}: {}", id, error.detail));
 }
 
-Result<> signal(const ClusterOptions& options, Result<> (LocalCluster::*send)(std::int32_t), std::string_view done) {
+Result<> signal(const ClusterOptions& options, Result<> (LocalCluster::*send)(std::int32_t),
+                std::string_view done) {
   const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
   TRY(cluster->node(options.node));
   const Result<> sent = (*cluster.*send)(options.node);
@@ -222,7 +249,8 @@ Result<> restart(const ClusterOptions& options) {
 /// Runs `body` against the running brokers, and prints its error if it fails.
 ExitCode ask(const LocalCluster& cluster, std::int64_t timeout_ms,
              const std::function<ClientResult<ExitCode>(const Administration&)>& body) {
-  return administer("cluster", {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
+  return administer("cluster",
+                    {bootstrap_of(cluster.addresses()), timeout_ms, cluster.client_file()}, body);
 }
 
 ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode& node) {
@@ -237,20 +265,23 @@ ClientResult<ExitCode> let_vote(const Administration& brokers, const ClusterNode
 ExitCode add(const ClusterOptions& options) {
   const auto grow = [&]() -> Result<ExitCode> {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
-    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker is running, so the new one cannot join");
+    if (cluster->addresses().empty())
+      return Error(Errc::closed, "no broker is running, so the new one cannot join");
 
     const std::int32_t id = TRY(cluster->add_node(options.votes));
     Result<> ready = cluster->start({id});
     if (ready) ready = cluster->wait_ready({id}, options.timeout_ms);
     if (!ready) {
       return Error(ready.error().code,
-                   fmt::format("{}; `faultline cluster remove {}` removes the new node", ready.error().detail, id));
+                   fmt::format("{}; `faultline cluster remove {}` removes the new node",
+                               ready.error().detail, id));
     }
 
     const ClusterNode& node = *TRY(cluster->node(id));
     if (options.votes) {
-      const ExitCode voting =
-          ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return let_vote(brokers, node); });
+      const ExitCode voting = ask(*cluster, options.timeout_ms, [&](const Administration& brokers) {
+        return let_vote(brokers, node);
+      });
       if (voting != ExitCode::ok) return voting;
     }
     fmt::print("node {} serves on {}\n", id, to_string(node.listener));
@@ -263,7 +294,8 @@ ExitCode add(const ClusterOptions& options) {
 
 /// Removes the node from the voters, if it is a voter. Refuses if partitions would lose a replica.
 ClientResult<ExitCode> take_leave(const Administration& brokers, const ClusterOptions& options) {
-  if (!options.force && !TRY(check_drained(brokers, "cluster", options.node))) return ExitCode::failed;
+  if (!options.force && !TRY(check_drained(brokers, "cluster", options.node)))
+    return ExitCode::failed;
   TRY(take_vote(brokers, options.node));
   return ExitCode::ok;
 }
@@ -281,24 +313,30 @@ ExitCode remove(const ClusterOptions& options) {
     const ClusterNode* node = TRY(cluster->node(options.node));
     const bool is_broker = node->is_broker;
     if (node->is_zookeeper)
-      return Error(Errc::invalid_argument, "use ZooKeeper's reconfig operation to change the servers of an ensemble");
-    if (cluster->state().nodes.size() == 1) return Error(Errc::invalid_argument, "it is the only node; `down` stops the cluster");
-    if (cluster->addresses().empty()) return Error(Errc::closed, "no broker is running to receive the request");
+      return Error(Errc::invalid_argument,
+                   "use ZooKeeper's reconfig operation to change the servers of an ensemble");
+    if (cluster->state().nodes.size() == 1)
+      return Error(Errc::invalid_argument, "it is the only node; `down` stops the cluster");
+    if (cluster->addresses().empty())
+      return Error(Errc::closed, "no broker is running to receive the request");
 
-    const ExitCode left =
-        ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return take_leave(brokers, options); });
+    const ExitCode left = ask(*cluster, options.timeout_ms, [&](const Administration& brokers) {
+      return take_leave(brokers, options);
+    });
     if (left != ExitCode::ok) return left;
 
     TRY(stop(*cluster, {options.node}, options.timeout_ms));
     if (is_broker) {
       TRY(cluster->wait_fenced(options.node, options.timeout_ms));
       const ExitCode forgotten =
-          ask(*cluster, options.timeout_ms, [&](const Administration& brokers) { return unregister(brokers, options.node); });
+          ask(*cluster, options.timeout_ms,
+              [&](const Administration& brokers) { return unregister(brokers, options.node); });
       if (forgotten != ExitCode::ok) return forgotten;
     }
 
     TRY(cluster->forget_node(options.node));
-    fmt::print("node {} is no longer part of the cluster; its files are still there\n", options.node);
+    fmt::print("node {} is no longer part of the cluster; its files are still there\n",
+               options.node);
     return ExitCode::ok;
   };
 
@@ -312,7 +350,8 @@ ExitCode down(const ClusterOptions& options) {
   // The brokers stop first, because they ask the controllers for permission to shut down.
   std::vector<std::int32_t> brokers;
   std::vector<std::int32_t> others;
-  for (const auto& [id, node] : (*cluster)->state().nodes) (node.is_broker ? brokers : others).push_back(id);
+  for (const auto& [id, node] : (*cluster)->state().nodes)
+    (node.is_broker ? brokers : others).push_back(id);
   ExitCode code = ExitCode::ok;
   for (const std::vector<std::int32_t>& nodes : {brokers, others}) {
     const Result<bool> stopped = stop(**cluster, nodes, options.timeout_ms);

@@ -18,15 +18,16 @@ struct ClusterOptions {
   std::int32_t node = 0;  // The target of `kill`, `pause`, `resume`, `restart` and `remove`.
   /// up; 0: keep the cluster's count, or for a new cluster 3 unless `zookeeper` is set
   std::int32_t brokers = 0;
-  std::int32_t controllers = 0;  // The number of dedicated controllers that `up` starts. If 0, the brokers are controllers too.
-  std::int32_t zookeeper = 0;  // The number of ZooKeeper servers that `up` starts.
-  std::uint16_t port = 0;  // The port of the first node. If 0, `up` chooses free ports.
+  /// The number of dedicated controllers that `up` starts. If 0, the brokers are controllers too.
+  std::int32_t controllers = 0;
+  std::int32_t zookeeper = 0;         // The number of ZooKeeper servers that `up` starts.
+  std::uint16_t port = 0;             // The port of the first node. If 0, `up` chooses free ports.
   std::vector<std::string> settings;  // The KEY=VALUE settings that `up` gives to every node.
-  bool secure = false;  // If true, `up` enables TLS, SCRAM and ACLs.
-  bool votes = false;  // If true, `add` makes the new node a controller and a voter.
-  bool force = false;  // If true, `remove` proceeds even if the node holds replicas.
+  bool secure = false;                // If true, `up` enables TLS, SCRAM and ACLs.
+  bool votes = false;                 // If true, `add` makes the new node a controller and a voter.
+  bool force = false;                 // If true, `remove` proceeds even if the node holds replicas.
   bool json = false;                  // status
-  std::int64_t timeout_ms = 30'000;  // The time to wait until nodes are ready or stopped.
+  std::int64_t timeout_ms = 30'000;   // The time to wait until nodes are ready or stopped.
 };
 
 ExitCode cluster(const ClusterOptions& options);

@@ -24,7 +24,8 @@ bool overwrite_in_place(const std::string& path, std::string text) {
   const std::size_t old_size = std::filesystem::file_size(path, error);
   if (error) return false;
   text.resize(std::max(text.size(), old_size), ' ');
-  return put_text(path, std::ios::app, std::string(text.size() - old_size, ' ')) && put_text(path, std::ios::in, text);
+  return put_text(path, std::ios::app, std::string(text.size() - old_size, ' ')) &&
+         put_text(path, std::ios::in, text);
 }
 
 }  // namespace

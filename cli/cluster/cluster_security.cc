@@ -41,30 +41,38 @@ tls::CertificateRequest request_for(const std::string& name, std::vector<std::st
 
 Result<> create_cluster_security(const std::string& directory, const std::string& bootstrap) {
   RealSecrets secrets;
-  const tls::Identity authority = TRY(tls::make_authority(secrets, request_for("Faultline local cluster", {})));
+  const tls::Identity authority =
+      TRY(tls::make_authority(secrets, request_for("Faultline local cluster", {})));
   const std::string trusted = absolute_path(directory, "ca.pem");
   TRY(write_private_file(directory + "/ca.key", authority.key));
   TRY(write_private_file(trusted, authority.certificate));
   std::array<std::uint8_t, 16> random{};
   secrets.fill(random);
   const std::string password = fmt::format("{:02x}", fmt::join(random, ""));
-  const std::string common =
-      fmt::format("bootstrap.servers={}\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\n", bootstrap);
-  TRY(write_private_file(directory + "/java.properties",
-                         fmt::format("{}sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required "
-                                     "username=\"{}\" password=\"{}\";\nssl.truststore.type=PEM\nssl.truststore.location={}\n",
-                                     common, administrator, password, trusted)));
+  const std::string common = fmt::format(
+      "bootstrap.servers={}\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\n",
+      bootstrap);
+  TRY(write_private_file(
+      directory + "/java.properties",
+      fmt::format(
+          "{}sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required "
+          "username=\"{}\" password=\"{}\";\nssl.truststore.type=PEM\nssl.truststore.location={}\n",
+          common, administrator, password, trusted)));
   return write_private_file(
       directory + "/client.properties",
-      fmt::format("{}sasl.username={}\nsasl.password={}\nssl.ca.location={}\n", common, administrator, password, trusted));
+      fmt::format("{}sasl.username={}\nsasl.password={}\nssl.ca.location={}\n", common,
+                  administrator, password, trusted));
 }
 
-Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory, const std::string& name) {
+Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory,
+                                const std::string& name) {
   const std::string store = node_directory + "/keystore.pem";
   if (std::filesystem::exists(store)) return {};
   RealSecrets secrets;
-  const tls::Identity authority{TRY(secrets.read_file(directory + "/ca.key")), TRY(secrets.read_file(directory + "/ca.pem"))};
-  const tls::Identity node = TRY(tls::issue_certificate(secrets, authority, request_for(name, {"localhost", "127.0.0.1"})));
+  const tls::Identity authority{TRY(secrets.read_file(directory + "/ca.key")),
+                                TRY(secrets.read_file(directory + "/ca.pem"))};
+  const tls::Identity node = TRY(
+      tls::issue_certificate(secrets, authority, request_for(name, {"localhost", "127.0.0.1"})));
   return write_private_file(store, node.key + node.certificate);
 }
 
@@ -77,16 +85,18 @@ std::string security_properties(const std::string& directory, const std::string&
       "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512\n"
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
       "super.users=User:{}\n",
-      absolute_path(node_directory, "keystore.pem"), absolute_path(directory, "ca.pem"), administrator);
+      absolute_path(node_directory, "keystore.pem"), absolute_path(directory, "ca.pem"),
+      administrator);
 }
 
 Result<std::string> administrator_of(const std::string& directory) {
   const std::string path = directory + "/client.properties";
   std::string password;
-  TRY(parse_properties(path, TRY(RealSecrets().read_file(path)), [&](std::string_view key, std::string_view value) {
-    if (key == "sasl.password") password = value;
-    return Result<>();
-  }));
+  TRY(parse_properties(path, TRY(RealSecrets().read_file(path)),
+                       [&](std::string_view key, std::string_view value) {
+                         if (key == "sasl.password") password = value;
+                         return Result<>();
+                       }));
   return fmt::format("SCRAM-SHA-256=[name={},password={}]", administrator, password);
 }
 

@@ -1,4 +1,5 @@
-// The files and settings of `cluster up --secure`: TLS on every port, SCRAM for clients, ACLs, and one administrator.
+// The files and settings of `cluster up --secure`: TLS on every port, SCRAM for clients, ACLs, and
+// one administrator.
 //
 //   DIR/ca.pem, DIR/ca.key      the authority, which signs the certificate of each node
 //   DIR/client.properties       the administrator's login, for --command-config and `kcat -F`
@@ -15,8 +16,10 @@ namespace faultline::cli {
 /// Makes the authority and the administrator's files. Errors: io_error.
 Result<> create_cluster_security(const std::string& directory, const std::string& bootstrap);
 
-/// Makes the node's key store, unless it has one. Errors: io_error; invalid_argument (the authority's files).
-Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory, const std::string& name);
+/// Makes the node's key store, unless it has one. Errors: io_error; invalid_argument (the
+/// authority's files).
+Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory,
+                                const std::string& name);
 
 /// Lines of server.properties.
 std::string security_properties(const std::string& directory, const std::string& node_directory);

@@ -66,7 +66,8 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
 
   try {
     const ordered_json json = ordered_json::parse(file);
-    if (json.at("version").get<int>() != version) return Error(Errc::corrupt, file_of(directory) + ": of another version");
+    if (json.at("version").get<int>() != version)
+      return Error(Errc::corrupt, file_of(directory) + ": of another version");
 
     ClusterState state;
     json.at("cluster_id").get_to(state.cluster_id);

@@ -1,8 +1,10 @@
-// The file DIR/cluster.json, in which `faultline cluster` keeps which processes it has started, and how to start them again.
+// The file DIR/cluster.json, in which `faultline cluster` keeps which processes it has started, and
+// how to start them again.
 //
 //   DIR/cluster.json                this
 //   DIR/lock                        held by the command that works on the cluster
-//   DIR/node-N/server.properties    what node N is started with (or zoo.cfg), written anew before each start
+//   DIR/node-N/server.properties    what node N is started with (or zoo.cfg), written anew before
+//                                   each start
 //   DIR/node-N/data/                its data directory
 //   DIR/node-N/log                  what it printed
 #pragma once
@@ -24,12 +26,13 @@ struct ClusterNode {
   bool is_broker = true;
   bool is_controller = true;
   bool is_zookeeper = false;  // If true, the node is neither a broker nor a controller.
-  bool votes_first = true;  // True if the node is an initial voter of the quorum.
+  bool votes_first = true;    // True if the node is an initial voter of the quorum.
   std::string directory_id;
   Endpoint listener;  // The address for clients.
-  Endpoint controller_listener;  // The address for the quorum. The port is 0 if the node is only a broker.
+  /// The address for the quorum. The port is 0 if the node is only a broker.
+  Endpoint controller_listener;
   Endpoint metrics_listener;  // The port is 0 if an older version created the node.
-  Process process;  // The node's most recently started process.
+  Process process;            // The node's most recently started process.
   /// A node is formatted only once, because a voter that has lost its files must not come back with
   /// its old identity.
   bool is_formatted = false;

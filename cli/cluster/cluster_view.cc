@@ -13,7 +13,8 @@ namespace {
 using namespace client;
 
 ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
-  for (const auto& [id, broker] : TRY(admin.describe_cluster(deadline)).brokers) view.brokers[id].is_fenced = broker.is_fenced;
+  for (const auto& [id, broker] : TRY(admin.describe_cluster(deadline)).brokers)
+    view.brokers[id].is_fenced = broker.is_fenced;
   for (const auto& [name, topic] : TRY(admin.list_topics(deadline))) {
     for (const auto& [index, partition] : topic.partitions) {
       if (partition.leader < 0) ++view.leaderless;
@@ -39,7 +40,8 @@ std::string bootstrap_of(const std::vector<Endpoint>& addresses) {
   return list;
 }
 
-ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file) {
+ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
+                            const std::string& client_file) {
   ClusterView view;
   if (addresses.empty()) {
     view.failure_reason = "no broker runs";

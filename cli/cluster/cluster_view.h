@@ -13,9 +13,10 @@
 namespace faultline::cli {
 
 struct BrokerShare {
-  std::int32_t leads = 0;  // The number of partitions that the broker leads.
+  std::int32_t leads = 0;     // The number of partitions that the broker leads.
   std::int32_t replicas = 0;  // The number of replicas that the broker holds.
-  std::vector<std::string> out_of_sync{};  // The partitions whose replica on this broker is not in sync.
+  /// The partitions whose replica on this broker is not in sync.
+  std::vector<std::string> out_of_sync{};
   bool is_fenced = false;
 };
 
@@ -23,7 +24,7 @@ struct ClusterView {
   std::map<std::int32_t, BrokerShare> brokers;
   std::optional<std::int32_t> quorum_leader;
   std::int32_t leaderless = 0;  // The number of partitions without a leader.
-  std::string failure_reason;  // The reason why the view has no data, or empty if it has data.
+  std::string failure_reason;   // The reason why the view has no data, or empty if it has data.
 
   bool serves(std::int32_t broker) const {
     const auto found = brokers.find(broker);
@@ -33,7 +34,8 @@ struct ClusterView {
 
 /// Queries the first broker of `addresses` that responds, waiting up to `timeout_ms`. `client_file`
 /// has the same meaning as --command-config.
-ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms, const std::string& client_file);
+ClusterView look_at_cluster(const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
+                            const std::string& client_file);
 
 /// "127.0.0.1:9092,127.0.0.1:9093"
 std::string bootstrap_of(const std::vector<Endpoint>& addresses);

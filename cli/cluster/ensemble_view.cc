@@ -26,7 +26,8 @@ Result<std::string> ask_srvr(Env& env, const Endpoint& address) {
 std::string zookeeper_mode(const Endpoint& address) {
   constexpr std::string_view label = "\nMode: ";
   Result<std::string> text;
-  if (const auto world = RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}))
+  if (const auto world = RealWorld::open(
+          {.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}))
     (*world)->run([&](Env& env) { text = ask_srvr(env, address); });
   if (!text || text->find(label) == std::string::npos) return {};
   const std::string rest = text->substr(text->find(label) + label.size());

@@ -25,7 +25,10 @@ int try_port(std::uint16_t port) {
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   address.sin_port = htons(port);
-  const int error = socket >= 0 && bind(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 ? 0 : errno;
+  const int error =
+      socket >= 0 && bind(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0
+          ? 0
+          : errno;
   if (socket >= 0) close(socket);
   return error;
 }

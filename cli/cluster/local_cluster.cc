@@ -56,7 +56,8 @@ std::string last_lines(const std::string& path) {
 std::string some_of(const std::vector<std::string>& names) {
   constexpr std::size_t shown_max = 5;
   const std::size_t shown = std::min(names.size(), shown_max);
-  std::string text = fmt::format("{}", fmt::join(names.begin(), names.begin() + static_cast<std::ptrdiff_t>(shown), ", "));
+  std::string text = fmt::format(
+      "{}", fmt::join(names.begin(), names.begin() + static_cast<std::ptrdiff_t>(shown), ", "));
   if (names.size() > shown) text += fmt::format(" and {} more", names.size() - shown);
   return text;
 }
@@ -82,12 +83,16 @@ bool is_for_zookeeper(const ClusterState& state, const std::string& setting) {
 
 }  // namespace
 
-bool LocalCluster::exists(const std::string& directory) { return std::filesystem::exists(directory + "/cluster.json"); }
+bool LocalCluster::exists(const std::string& directory) {
+  return std::filesystem::exists(directory + "/cluster.json");
+}
 
-Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& directory, const ClusterPlan& plan) {
+Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& directory,
+                                                           const ClusterPlan& plan) {
   TRY(make_directory(directory));
   std::unique_ptr<ClusterLock> lock = TRY(ClusterLock::take(directory));
-  if (exists(directory)) return Error(Errc::already_exists, "there is a cluster in " + directory + " already");
+  if (exists(directory))
+    return Error(Errc::already_exists, "there is a cluster in " + directory + " already");
 
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, std::move(lock)));
   ClusterState& state = cluster->state_;
@@ -96,7 +101,8 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
 
-  const std::int32_t voters = plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
+  const std::int32_t voters =
+      plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
   for (std::int32_t i = 0; i < plan.brokers + plan.controllers; ++i) {
     const bool is_broker = i < plan.brokers;
     const bool votes = plan.controllers > 0 ? !is_broker : i < voters;
@@ -132,7 +138,8 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
 
 Result<std::unique_ptr<LocalCluster>> LocalCluster::open(const std::string& directory) {
   if (!exists(directory)) return Error(Errc::not_found, "there is no cluster in " + directory);
-  std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, TRY(ClusterLock::take(directory))));
+  std::unique_ptr<LocalCluster> cluster(
+      new LocalCluster(directory, TRY(ClusterLock::take(directory))));
   cluster->state_ = TRY(ClusterState::load(directory));
   return cluster;
 }
@@ -145,14 +152,16 @@ Result<std::unique_ptr<const LocalCluster>> LocalCluster::peek(const std::string
 
 Result<const ClusterNode*> LocalCluster::node(std::int32_t id) const {
   const auto found = state_.nodes.find(id);
-  if (found == state_.nodes.end()) return Error(Errc::invalid_argument, fmt::format("there is no node {}", id));
+  if (found == state_.nodes.end())
+    return Error(Errc::invalid_argument, fmt::format("there is no node {}", id));
   return &found->second;
 }
 
 std::vector<Endpoint> LocalCluster::addresses() const {
   std::vector<Endpoint> addresses;
   for (const auto& [id, node] : state_.nodes) {
-    if (node.is_broker && state_of(node.process) == ProcessState::running) addresses.push_back(node.listener);
+    if (node.is_broker && state_of(node.process) == ProcessState::running)
+      addresses.push_back(node.listener);
   }
   return addresses;
 }
@@ -181,11 +190,15 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
   node.directory_id = to_string(sample_uuid());
   FreePorts free;
   for (const auto& [id, other] : state_.nodes)
-    free.leave_out({other.listener.port, other.controller_listener.port, other.metrics_listener.port});
+    free.leave_out(
+        {other.listener.port, other.controller_listener.port, other.metrics_listener.port});
   const std::int32_t wanted = state_.first_port == 0 ? 0 : state_.first_port + node.id - 1;
-  if (wanted > UINT16_MAX) return Error(Errc::invalid_argument, fmt::format("{} is no port", wanted));
-  node.listener = {std::string(host), wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next())};
-  node.controller_listener = {std::string(host), is_controller ? TRY(free.next()) : std::uint16_t{0}};
+  if (wanted > UINT16_MAX)
+    return Error(Errc::invalid_argument, fmt::format("{} is no port", wanted));
+  node.listener = {std::string(host),
+                   wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next())};
+  node.controller_listener = {std::string(host),
+                              is_controller ? TRY(free.next()) : std::uint16_t{0}};
   node.metrics_listener = {std::string(host), TRY(free.next())};
   const std::int32_t id = node.id;
   state_.nodes.emplace(id, std::move(node));
@@ -199,7 +212,9 @@ Result<> LocalCluster::forget_node(std::int32_t id) {
 
 std::string LocalCluster::properties_of(const ClusterNode& node) const {
   std::string text = "# Written by `faultline cluster` before each start of this node.\n";
-  const auto set = [&](std::string_view key, const std::string& value) { text += fmt::format("{}={}\n", key, value); };
+  const auto set = [&](std::string_view key, const std::string& value) {
+    text += fmt::format("{}={}\n", key, value);
+  };
 
   set("node.id", std::to_string(node.id));
   set("listeners", (state_.is_secure ? "SASL_SSL://" : "") + to_string(node.listener));
@@ -211,7 +226,8 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   for (const auto& [id, other] : state_.nodes) {
     if (other.is_broker) ++brokers;
     if (other.is_controller)
-      bootstrap += fmt::format("{}{}@{}", bootstrap.empty() ? "" : ",", id, to_string(other.controller_listener));
+      bootstrap += fmt::format("{}{}@{}", bootstrap.empty() ? "" : ",", id,
+                               to_string(other.controller_listener));
   }
 
   set("cluster.id", state_.cluster_id);
@@ -219,30 +235,39 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   set("process.roles", node.is_controller ? controller_roles : "broker");
   if (node.is_controller) set("controller.listeners", to_string(node.controller_listener));
   set("controller.quorum.bootstrap.servers", bootstrap);
-  for (const char* key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
+  for (const char* key :
+       {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
     set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
 
-  for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
+  for (const std::string& setting : state_.settings)
+    text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
   return text;
 }
 
 Result<std::string> LocalCluster::zoo_cfg_of(const ClusterNode& node) const {
   std::string text =
-      "# Written by `faultline cluster` before each start of this node.\n4lw.commands.whitelist=*\nmaxClientCnxns=0\n";
+      "# Written by `faultline cluster` before each start of this "
+      "node.\n4lw.commands.whitelist=*\nmaxClientCnxns=0\n";
   for (const auto& [id, other] : state_.nodes) {
     const Endpoint& address = other.controller_listener;
     if (other.is_zookeeper)
-      text += fmt::format("server.{}={}:{};{}\n", id, to_string(address), address.port, to_string(other.listener));
+      text += fmt::format("server.{}={}:{};{}\n", id, to_string(address), address.port,
+                          to_string(other.listener));
   }
   if (node.metrics_listener.port != 0)
-    text += fmt::format("metricsProvider.httpHost={}\nmetricsProvider.httpPort={}\n", host, node.metrics_listener.port);
-  for (const std::string& setting : state_.settings) text += is_for_zookeeper(state_, setting) ? setting + "\n" : "";
+    text += fmt::format("metricsProvider.httpHost={}\nmetricsProvider.httpPort={}\n", host,
+                        node.metrics_listener.port);
+  for (const std::string& setting : state_.settings)
+    text += is_for_zookeeper(state_, setting) ? setting + "\n" : "";
   zookeeper::ServerConfig config;
   config.id = node.id;
-  TRY(parse_properties("zoo.cfg", text, [&](std::string_view key, std::string_view value) { return config.set(key, value); }));
+  TRY(parse_properties("zoo.cfg", text, [&](std::string_view key, std::string_view value) {
+    return config.set(key, value);
+  }));
   TRY(config.complete());
   if (config.keys_without_effect.empty()) return text;
-  return Error(Errc::invalid_argument, "--set: " + config.keys_without_effect.front() + " has no effect on a ZooKeeper server");
+  return Error(Errc::invalid_argument, "--set: " + config.keys_without_effect.front() +
+                                           " has no effect on a ZooKeeper server");
 }
 
 Result<std::string> LocalCluster::checked_properties_of(const ClusterNode& node) const {
@@ -257,7 +282,8 @@ Result<> LocalCluster::check_settings() const {
   BrokerConfig config;
   for (const std::string& setting : state_.settings) {
     const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
+    if (equals == std::string::npos)
+      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     const std::string key = setting.substr(0, equals);
     const bool is_of_metrics = key == "metrics.listener" || key.starts_with("metricsProvider.http");
     const bool is_zookeeper_address = key.starts_with("clientPort") || key.starts_with("server.");
@@ -265,7 +291,8 @@ Result<> LocalCluster::check_settings() const {
       return Error(Errc::invalid_argument, "--set: " + key + " is set automatically for each node");
     if (is_for_zookeeper(state_, setting)) continue;
     const std::string value = setting.substr(equals + 1);
-    TRY(find_security_key(key) != nullptr ? set_property(config, key, value) : set_broker_config(config, key, value));
+    TRY(find_security_key(key) != nullptr ? set_property(config, key, value)
+                                          : set_broker_config(config, key, value));
   }
   return {};
 }
@@ -284,16 +311,19 @@ Result<> LocalCluster::start(const std::vector<std::int32_t>& ids) {
 Result<std::vector<std::string>> LocalCluster::prepare_broker(ClusterNode& node) {
   const std::string path = path_of(node.id);
   TRY(format_once(node));
-  if (state_.is_secure) TRY(issue_node_certificate(directory_, path, fmt::format("node-{}", node.id)));
+  if (state_.is_secure)
+    TRY(issue_node_certificate(directory_, path, fmt::format("node-{}", node.id)));
   TRY(write_small_file(path + "/server.properties", TRY(checked_properties_of(node))));
-  return std::vector<std::string>{"broker", "--config", path + "/server.properties", "--data", path + "/data"};
+  return std::vector<std::string>{"broker", "--config", path + "/server.properties", "--data",
+                                  path + "/data"};
 }
 
 Result<std::vector<std::string>> LocalCluster::prepare_zookeeper(const ClusterNode& node) const {
   const std::string path = path_of(node.id);
   TRY(write_small_file(path + "/data/myid", std::to_string(node.id) + "\n"));
   TRY(write_small_file(path + "/zoo.cfg", TRY(zoo_cfg_of(node))));
-  return std::vector<std::string>{"zookeeper", "--config", path + "/zoo.cfg", "--data", path + "/data"};
+  return std::vector<std::string>{"zookeeper", "--config", path + "/zoo.cfg", "--data",
+                                  path + "/data"};
 }
 
 Result<> LocalCluster::start_one(ClusterNode& node) {
@@ -301,7 +331,8 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   const std::string path = path_of(node.id);
   TRY(make_directory(path + "/data"));
   TRY(give_key_if_new(path + "/data"));
-  std::vector<std::string> command = TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
+  std::vector<std::string> command =
+      TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
   command.insert(command.begin(), TRY(own_program()));
   keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;
@@ -327,11 +358,15 @@ bool LocalCluster::has_said_ready(std::int32_t id) const {
 
 // A directory is also new if it was emptied since the node last ran.
 Result<> LocalCluster::give_key_if_new(const std::string& data) const {
-  const auto has = [&](std::string_view file) { return std::filesystem::exists(std::filesystem::path(data) / file); };
+  const auto has = [&](std::string_view file) {
+    return std::filesystem::exists(std::filesystem::path(data) / file);
+  };
   if (has(meta_file) || has(meta_copy_file) || has("identity")) return {};
   const Result<ClusterKey> key = read_key_file(key_file_in(directory_));
   if (!key)
-    return Error(key.error().code, key.error().detail + "; a new node needs the cluster's key: see `faultline key --help`");
+    return Error(
+        key.error().code,
+        key.error().detail + "; a new node needs the cluster's key: see `faultline key --help`");
   return write_key_file(key_file_in(data), *key);
 }
 
@@ -356,30 +391,37 @@ Result<raft::VoterSet> LocalCluster::first_voters() const {
   for (const auto& [id, node] : state_.nodes) {
     if (!node.votes_first) continue;
     const Uuid directory = TRY(parse_uuid(node.directory_id));
-    voters.push_back({.key = replica_key(id, directory), .endpoint = to_string(node.controller_listener)});
+    voters.push_back(
+        {.key = replica_key(id, directory), .endpoint = to_string(node.controller_listener)});
   }
   return raft::VoterSet(std::move(voters));
 }
 
-Result<> LocalCluster::wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses,
-                                  std::int64_t timeout_ms, const std::function<std::string(const ClusterView&)>& missing) const {
+Result<> LocalCluster::wait_until(
+    const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses,
+    std::int64_t timeout_ms, const std::function<std::string(const ClusterView&)>& missing) const {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   for (;;) {
-    const bool needs_brokers =
-        ids.empty() || std::ranges::any_of(ids, [&](std::int32_t id) { return !state_.nodes.at(id).is_zookeeper; });
-    const ClusterView view = needs_brokers ? look_at_cluster(addresses, look_timeout_ms, client_file()) : ClusterView();
+    const bool needs_brokers = ids.empty() || std::ranges::any_of(ids, [&](std::int32_t id) {
+                                 return !state_.nodes.at(id).is_zookeeper;
+                               });
+    const ClusterView view =
+        needs_brokers ? look_at_cluster(addresses, look_timeout_ms, client_file()) : ClusterView();
 
     for (const std::int32_t id : ids) {
       if (state_of(state_.nodes.at(id).process) == ProcessState::gone)
-        return Error(Errc::closed, fmt::format("node {} has ended; {} says:{}", id, log_of(id), last_lines(log_of(id))));
+        return Error(Errc::closed, fmt::format("node {} has ended; {} says:{}", id, log_of(id),
+                                               last_lines(log_of(id))));
     }
 
     const std::string lacks = missing(view);
     if (view.failure_reason.empty() && lacks.empty()) return {};
     if (std::chrono::steady_clock::now() >= deadline) {
-      return Error(Errc::timed_out, view.failure_reason.empty()
-                                        ? fmt::format("after {} ms still not {}", timeout_ms, lacks)
-                                        : fmt::format("after {} ms no broker reports the cluster's state: {}", timeout_ms, view.failure_reason));
+      return Error(Errc::timed_out,
+                   view.failure_reason.empty()
+                       ? fmt::format("after {} ms still not {}", timeout_ms, lacks)
+                       : fmt::format("after {} ms no broker reports the cluster's state: {}",
+                                     timeout_ms, view.failure_reason));
     }
     std::this_thread::sleep_for(poll_interval);
   }
@@ -406,7 +448,9 @@ Result<> LocalCluster::wait_in_sync(std::int32_t id, std::int64_t timeout_ms) co
   return wait_until({id}, {node.listener}, timeout_ms, [&](const ClusterView& view) {
     const auto share = view.brokers.find(id);
     const bool in_sync = share == view.brokers.end() || share->second.out_of_sync.empty();
-    return in_sync ? std::string() : fmt::format("in sync: node {} with {}", id, some_of(share->second.out_of_sync));
+    return in_sync
+               ? std::string()
+               : fmt::format("in sync: node {} with {}", id, some_of(share->second.out_of_sync));
   });
 }
 
@@ -416,8 +460,9 @@ Result<> LocalCluster::wait_fenced(std::int32_t id, std::int64_t timeout_ms) con
   });
 }
 
-Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
-                                                     const std::function<void(std::int32_t)>& progress) {
+Result<std::vector<std::int32_t>> LocalCluster::stop(
+    const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
+    const std::function<void(std::int32_t)>& progress) {
   std::vector<std::int32_t> waiting;
   Result<> outcome;  // If one node fails to stop, the other nodes are still stopped.
   for (const std::int32_t id : ids) {
@@ -429,7 +474,8 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
     }
     node.is_meant_to_run = false;
     if (!sent) continue;
-    static_cast<void>(send_signal(node.process, SIGCONT));  // A paused process does not handle SIGTERM.
+    // A paused process does not handle SIGTERM.
+    static_cast<void>(send_signal(node.process, SIGCONT));
     waiting.push_back(id);
   }
   if (const Result<> saved = save(); !saved) outcome = saved;
@@ -445,7 +491,8 @@ Result<std::vector<std::int32_t>> LocalCluster::stop(const std::vector<std::int3
   }
 
   for (const std::int32_t id : waiting) {
-    if (const Result<> killed = kill(id); !killed && !(killed.error() == Errc::not_found)) outcome = killed;
+    if (const Result<> killed = kill(id); !killed && !(killed.error() == Errc::not_found))
+      outcome = killed;
   }
 
   if (!outcome) return outcome.error();
@@ -461,8 +508,12 @@ Result<> LocalCluster::kill(std::int32_t id) {
   return save();
 }
 
-Result<> LocalCluster::pause(std::int32_t id) { return send_signal(state_.nodes.at(id).process, SIGSTOP); }
+Result<> LocalCluster::pause(std::int32_t id) {
+  return send_signal(state_.nodes.at(id).process, SIGSTOP);
+}
 
-Result<> LocalCluster::resume(std::int32_t id) { return send_signal(state_.nodes.at(id).process, SIGCONT); }
+Result<> LocalCluster::resume(std::int32_t id) {
+  return send_signal(state_.nodes.at(id).process, SIGCONT);
+}
 
 }  // namespace faultline::cli

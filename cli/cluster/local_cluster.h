@@ -1,8 +1,9 @@
 // LocalCluster manages the nodes of a cluster on this machine, and their directory. Each node is a
 // separate process.
 //
-// The settings of a node are written down before it is started, and its process is written down before anything else happens. So
-// `down` finds every process that an earlier command has left running, however that command ended.
+// The settings of a node are written down before it is started, and its process is written down
+// before anything else happens. So `down` finds every process that an earlier command has left
+// running, however that command ended.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +23,10 @@ namespace faultline::cli {
 
 struct ClusterPlan {
   std::int32_t brokers = 3;
-  std::int32_t controllers = 0;  // The number of dedicated controllers. If 0, the brokers are controllers too.
-  std::int32_t zookeeper = 0;  // The number of ZooKeeper servers. Their ids follow the ids of the other nodes.
+  /// The number of dedicated controllers. If 0, the brokers are controllers too.
+  std::int32_t controllers = 0;
+  /// The number of ZooKeeper servers. Their ids follow the ids of the other nodes.
+  std::int32_t zookeeper = 0;
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
   bool is_secure = false;
@@ -35,7 +38,8 @@ class LocalCluster {
   static bool exists(const std::string& directory);
   /// Saves a new cluster without starting it. Errors: already_exists; locked; invalid_argument (a
   /// setting); io_error.
-  static Result<std::unique_ptr<LocalCluster>> create(const std::string& directory, const ClusterPlan& plan);
+  static Result<std::unique_ptr<LocalCluster>> create(const std::string& directory,
+                                                      const ClusterPlan& plan);
   /// Errors: not_found; locked; corrupt; io_error.
   static Result<std::unique_ptr<LocalCluster>> open(const std::string& directory);
   /// Opens the cluster read-only, even while another command works on it. Errors: not_found;
@@ -66,16 +70,19 @@ class LocalCluster {
   /// the brokers among them serve.
   /// Errors: timed_out; closed if a node has exited, with its last output.
   Result<> wait_ready(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms);
-  /// Waits until all replicas on this node are in sync: only then can another one stop without taking partitions below
-  /// min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with what is missing; closed, as above.
+  /// Waits until all replicas on this node are in sync: only then can another one stop without
+  /// taking partitions below min.insync.replicas. Requires: wait_ready(). Errors: timed_out, with
+  /// what is missing; closed, as above.
   Result<> wait_in_sync(std::int32_t id, std::int64_t timeout_ms) const;
-  /// Waits until the controller has fenced a broker that was stopped: the session of a killed broker goes on for a while.
+  /// Waits until the controller has fenced a broker that was stopped: the session of a killed
+  /// broker goes on for a while.
   /// Errors: timed_out.
   Result<> wait_fenced(std::int32_t id, std::int64_t timeout_ms) const;
   /// Asks all nodes of `ids` to shut down at the same time. Calls `progress` for each node that has
   /// exited.
   /// Returns: the nodes that had to be killed because they did not exit in time.
-  Result<std::vector<std::int32_t>> stop(const std::vector<std::int32_t>& ids, std::int64_t timeout_ms,
+  Result<std::vector<std::int32_t>> stop(const std::vector<std::int32_t>& ids,
+                                         std::int64_t timeout_ms,
                                          const std::function<void(std::int32_t)>& progress);
   /// Errors: not_found if the node is not running.
   Result<> kill(std::int32_t id);
@@ -98,9 +105,11 @@ class LocalCluster {
   Result<> check_settings() const;
   Result<> start_one(ClusterNode& node);
   bool has_said_ready(std::int32_t id) const;
-  /// Asks one of `addresses` again and again until `missing(view)` is empty, as long as the nodes `ids` run.
+  /// Asks one of `addresses` again and again until `missing(view)` is empty, as long as the nodes
+  /// `ids` run.
   /// Errors: timed_out, with what is missing; closed.
-  Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses, std::int64_t timeout_ms,
+  Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses,
+                      std::int64_t timeout_ms,
                       const std::function<std::string(const ClusterView&)>& missing) const;
   Result<> give_key_if_new(const std::string& data) const;
   Result<> format_once(ClusterNode& node);

@@ -12,16 +12,24 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   Command& command = line.command;
   using Action = ClusterOptions::Action;
 
-  CLI::App* sub =
-      app.add_subcommand("cluster", "Run brokers or ZooKeeper servers on this machine, one process each, and control them");
+  CLI::App* sub = app.add_subcommand(
+      "cluster",
+      "Run brokers or ZooKeeper servers on this machine, one process each, and control them");
   sub->require_subcommand(1);
-  sub->footer("Exit status: 0 done, 1 something went wrong (`down`: a node had to be killed), 2 bad usage, 5 internal error.");
+  sub->footer(
+      "Exit status: 0 done, 1 something went wrong (`down`: a node had to be killed), 2 bad usage, "
+      "5 internal error.");
 
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
-    verb->add_option("--dir", options.directory, "The cluster's directory")->required()->type_name("DIR");
-    if (action != Action::status && action != Action::kill && action != Action::pause && action != Action::resume)
-      verb->add_option("--timeout", options.timeout_ms, "How long to wait for nodes to start or stop: 90s, or a number of milliseconds")
+    verb->add_option("--dir", options.directory, "The cluster's directory")
+        ->required()
+        ->type_name("DIR");
+    if (action != Action::status && action != Action::kill && action != Action::pause &&
+        action != Action::resume)
+      verb->add_option(
+              "--timeout", options.timeout_ms,
+              "How long to wait for nodes to start or stop: 90s, or a number of milliseconds")
           ->check(CLI::PositiveNumber.description(""))
           ->transform(as_milliseconds())
           ->type_name("TIME")
@@ -38,32 +46,47 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
     return verb;
   };
 
-  CLI::App* up = add("up", "Start a new cluster, or the stopped nodes of one, and print its bootstrap addresses", Action::up);
-  up->add_option("--brokers", options.brokers, "How many (3)")->check(CLI::PositiveNumber)->type_name("N");
-  up->add_option("--controllers", options.controllers, "Processes that only vote in the quorum; without it brokers vote")
+  CLI::App* up = add(
+      "up", "Start a new cluster, or the stopped nodes of one, and print its bootstrap addresses",
+      Action::up);
+  up->add_option("--brokers", options.brokers, "How many (3)")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
-  up->add_option("--zookeeper", options.zookeeper, "Servers of a ZooKeeper ensemble; without --brokers no broker is started")
+  up->add_option("--controllers", options.controllers,
+                 "Processes that only vote in the quorum; without it brokers vote")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
+  up->add_option("--zookeeper", options.zookeeper,
+                 "Servers of a ZooKeeper ensemble; without --brokers no broker is started")
       ->check(CLI::Range(1, 255))
       ->type_name("N");
-  up->add_option("--port", options.port, "The first node's port; further nodes count up. Default: any free ports")
+  up->add_option("--port", options.port,
+                 "The first node's port; further nodes count up. Default: any free ports")
       ->type_name("P");
-  add_alias(*up, "--config", add_set_option(*up, options.settings, "Set one key on every node that has it"));
-  up->add_flag("--secure", options.secure, "TLS on every port, logins and ACLs; makes certificates and an administrator")
+  add_alias(*up, "--config",
+            add_set_option(*up, options.settings, "Set one key on every node that has it"));
+  up->add_flag("--secure", options.secure,
+               "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
 
-  CLI::App* status = add("status", "Print the running nodes, the partition leaders and the quorum's leader", Action::status);
+  CLI::App* status =
+      add("status", "Print the running nodes, the partition leaders and the quorum's leader",
+          Action::status);
   status->add_flag("--json", options.json, "JSON on stdout");
 
   add_for_node("kill", "End a node at once, as a crash would (SIGKILL)", Action::kill);
   add_for_node("pause", "Pause a node (SIGSTOP)", Action::pause);
   add_for_node("resume", "Resume a paused node (SIGCONT)", Action::resume);
-  add_for_node("restart", "Stop a node cleanly if it is running, start it and wait until it serves and its replicas are in sync",
+  add_for_node("restart",
+               "Stop a node cleanly if it is running, start it and wait until it serves and its "
+               "replicas are in sync",
                Action::restart);
 
   CLI::App* adding = add("add", "Start another broker", Action::add);
-  adding->add_flag("--voter", options.votes, "The node becomes a controller too, and a voter of the quorum");
-  CLI::App* removing = add_for_node("remove", "Remove a node from the cluster permanently", Action::remove);
+  adding->add_flag("--voter", options.votes,
+                   "The node becomes a controller too, and a voter of the quorum");
+  CLI::App* removing =
+      add_for_node("remove", "Remove a node from the cluster permanently", Action::remove);
   removing->add_flag("--force", options.force, "Remove the node even if it still has replicas");
   add("down", "Stop all nodes, and kill those that do not stop in time", Action::down);
 }

@@ -71,7 +71,8 @@ class SpawnPlan {
   explicit SpawnPlan(const std::string& log) {
     posix_spawn_file_actions_init(&files_);
     posix_spawn_file_actions_addopen(&files_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_addopen(&files_, STDOUT_FILENO, log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
+    posix_spawn_file_actions_addopen(&files_, STDOUT_FILENO, log.c_str(),
+                                     O_WRONLY | O_CREAT | O_APPEND, 0644);
     posix_spawn_file_actions_adddup2(&files_, STDOUT_FILENO, STDERR_FILENO);
     posix_spawn_file_actions_addclosefrom_np(&files_, STDERR_FILENO + 1);
     posix_spawnattr_init(&attributes_);
@@ -81,7 +82,8 @@ class SpawnPlan {
     sigfillset(&all);
     posix_spawnattr_setsigmask(&attributes_, &none);
     posix_spawnattr_setsigdefault(&attributes_, &all);
-    posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+    posix_spawnattr_setflags(&attributes_,
+                             POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
   }
   ~SpawnPlan() {
     posix_spawn_file_actions_destroy(&files_);
@@ -107,7 +109,8 @@ Result<Process> start_process(const std::vector<std::string>& command, const std
   for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   pid_t pid = 0;
-  if (const int error = SpawnPlan(log).spawn(pid, arguments.data()); error != 0) return failed(command.front(), error);
+  if (const int error = SpawnPlan(log).spawn(pid, arguments.data()); error != 0)
+    return failed(command.front(), error);
   const std::optional<Stat> stat = stat_of(pid);
   if (!stat) return Error(Errc::io_error, "/proc does not show the process that was just started");
   return Process{pid, stat->beginning};
@@ -119,7 +122,8 @@ ProcessState state_of(const Process& process) {
   // fails harmlessly.
   static_cast<void>(waitpid(process.pid, nullptr, WNOHANG));
   const std::optional<Stat> stat = stat_of(process.pid);
-  if (!stat || stat->beginning != process.beginning || stat->state == 'X') return ProcessState::gone;
+  if (!stat || stat->beginning != process.beginning || stat->state == 'X')
+    return ProcessState::gone;
   // The main thread of a killed process ends at once. A thread that waits for the disk ends later,
   // and holds the data directory's lock until then.
   if (stat->state == 'Z' && stat->threads <= 1) return ProcessState::gone;

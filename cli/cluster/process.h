@@ -14,7 +14,7 @@
 namespace faultline::cli {
 
 struct Process {
-  std::int32_t pid = 0;  // The pid is 0 if there is no process.
+  std::int32_t pid = 0;   // The pid is 0 if there is no process.
   std::string beginning;  // "BOOT-ID:TICKS"
 
   bool operator==(const Process&) const = default;

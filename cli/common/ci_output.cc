@@ -15,13 +15,18 @@ bool save_junit(const CiOptions& options, const std::string& xml) {
 
 }  // namespace
 
-bool prepare_ci(const CiOptions& options) { return options.junit.empty() || save_junit(options, ""); }
+bool prepare_ci(const CiOptions& options) {
+  return options.junit.empty() || save_junit(options, "");
+}
 
-ExitCode tell_ci(const CiOptions& options, const std::string& suite, std::span<const reports::TestCase> cases, double seconds,
-                 ExitCode verdict) {
-  std::fflush(stdout);  // An annotation must start on a new line, even if stdout and stderr go to the same file.
+ExitCode tell_ci(const CiOptions& options, const std::string& suite,
+                 std::span<const reports::TestCase> cases, double seconds, ExitCode verdict) {
+  // An annotation must start on a new line, even if stdout and stderr go to the same file.
+  std::fflush(stdout);
   if (options.github) std::fputs(reports::github_annotations(suite, cases).c_str(), stderr);
-  return options.junit.empty() || save_junit(options, reports::junit_xml(suite, cases, seconds)) ? verdict : ExitCode::internal;
+  return options.junit.empty() || save_junit(options, reports::junit_xml(suite, cases, seconds))
+             ? verdict
+             : ExitCode::internal;
 }
 
 }  // namespace faultline::cli

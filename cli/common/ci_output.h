@@ -11,15 +11,17 @@ namespace faultline::cli {
 
 struct CiOptions {
   std::string junit;  // The path of the JUnit file, or empty to write no file.
-  bool github = false;  // If true, GitHub annotations are printed. They go to stderr, so that scripts see the usual stdout.
+  /// If true, GitHub annotations are printed. They go to stderr, so that scripts see the usual
+  /// stdout.
+  bool github = false;
 };
 
-/// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict. Returns: whether that was
-/// possible.
+/// Empties the JUnit file before the work, so that a job that is killed leaves no old verdict.
+/// Returns: whether that was possible.
 bool prepare_ci(const CiOptions& options);
 
 /// Returns `verdict`, or `internal` if the file could not be written.
-ExitCode tell_ci(const CiOptions& options, const std::string& suite, std::span<const reports::TestCase> cases, double seconds,
-                 ExitCode verdict);
+ExitCode tell_ci(const CiOptions& options, const std::string& suite,
+                 std::span<const reports::TestCase> cases, double seconds, ExitCode verdict);
 
 }  // namespace faultline::cli

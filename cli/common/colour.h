@@ -1,4 +1,5 @@
-// Colours for a terminal. A pipe or a file gets none, nor does a user who has set NO_COLOR (https://no-color.org).
+// Colours for a terminal. A pipe or a file gets none, nor does a user who has set NO_COLOR
+// (https://no-color.org).
 #pragma once
 
 #include <unistd.h>
@@ -20,7 +21,8 @@ inline std::string coloured(std::FILE* to, Colour colour, const std::string& tex
     const char* value = std::getenv(name);
     return std::string_view(value == nullptr ? "" : value);
   };
-  if (::isatty(::fileno(to)) != 1 || !variable("NO_COLOR").empty() || variable("TERM") == "dumb") return text;
+  if (::isatty(::fileno(to)) != 1 || !variable("NO_COLOR").empty() || variable("TERM") == "dumb")
+    return text;
   return "\033[1;" + std::to_string(static_cast<int>(colour)) + "m" + text + "\033[0m";
 }
 

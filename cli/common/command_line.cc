@@ -22,16 +22,19 @@ const CLI::App& innermost_command(const CLI::App& app) {
 
 /// Returns the full name of a command, such as "faultline topic create".
 std::string whole_name(const CLI::App& command) {
-  return command.get_parent() == nullptr ? command.get_name() : whole_name(*command.get_parent()) + " " + command.get_name();
+  return command.get_parent() == nullptr
+             ? command.get_name()
+             : whole_name(*command.get_parent()) + " " + command.get_name();
 }
 
-ExitCode refuse_word(const CLI::App& command, const char* kind, const std::string& word, const std::vector<std::string>& names) {
+ExitCode refuse_word(const CLI::App& command, const char* kind, const std::string& word,
+                     const std::vector<std::string>& names) {
   const std::vector<std::string_view> known(names.begin(), names.end());
   const std::string_view closest = closest_word(word, known);
   const std::string hint = closest.empty() ? "" : "; did you mean '" + std::string(closest) + "'?";
   const std::string whole = whole_name(command);
-  std::fprintf(stderr, "%s: there is no %s '%s'%s\nRun %s --help for a list.\n", whole.c_str(), kind, word.c_str(),
-               hint.c_str(), whole.c_str());
+  std::fprintf(stderr, "%s: there is no %s '%s'%s\nRun %s --help for a list.\n", whole.c_str(),
+               kind, word.c_str(), hint.c_str(), whole.c_str());
   return ExitCode::usage;
 }
 
@@ -49,7 +52,8 @@ void add_option_names(const CLI::App& command, std::vector<std::string>& names) 
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   for (const CLI::App* sub : command.get_subcommands({})) {
-    if (sub->get_name().empty()) add_option_names(*sub, names);  // A subcommand without a name is a group of options.
+    // A subcommand without a name is a group of options.
+    if (sub->get_name().empty()) add_option_names(*sub, names);
   }
 }
 
@@ -93,14 +97,16 @@ ExitCode print_help(const CLI::App& app, const std::vector<std::string>& words) 
     asked = asked->get_subcommand(word);
   }
 
-  const std::string help = asked->get_formatter()->make_help(asked, whole_name(*asked), CLI::AppFormatMode::Normal);
+  const std::string help =
+      asked->get_formatter()->make_help(asked, whole_name(*asked), CLI::AppFormatMode::Normal);
   std::fputs(help.c_str(), stdout);
   return ExitCode::ok;
 }
 
 void add_help_command(CLI::App& app, CommandLine& line) {
   auto& words = line.keep<std::vector<std::string>>();
-  CLI::App* sub = app.add_subcommand("help", "Print the help of a command")->group("Look things up");
+  CLI::App* sub =
+      app.add_subcommand("help", "Print the help of a command")->group("Look things up");
   sub->add_option("COMMAND", words, "Its name, such as app, or topic create")->type_name("");
   sub->callback([&] { line.command = [&] { return print_help(app, words); }; });
 }
@@ -120,7 +126,8 @@ ExitCode carry_out(const Command& command, const std::string& name) {
 
 }  // namespace
 
-int run_program(int argc, char** argv, const std::function<void(CLI::App&, CommandLine&)>& add_commands) {
+int run_program(int argc, char** argv,
+                const std::function<void(CLI::App&, CommandLine&)>& add_commands) {
   CommandLine line;
   line.program = argv[0];
   for (int i = 0; i < argc; ++i) line.text += (i == 0 ? "" : " ") + shell_quote(argv[i]);
@@ -135,16 +142,18 @@ int run_program(int argc, char** argv, const std::function<void(CLI::App&, Comma
   } catch (const CLI::Success& request) {  // The user asked for the help or the version.
     return app.exit(request);
   } catch (const CLI::ParseError& error) {
-    const bool lacks_word = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError);
-    const bool is_explained =
-        (lacks_word && explain_unknown_subcommand(app)) || explain_unknown_option(app, std::span(argv + 1, argv + argc));
+    const bool lacks_word =
+        error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError);
+    const bool is_explained = (lacks_word && explain_unknown_subcommand(app)) ||
+                              explain_unknown_option(app, std::span(argv + 1, argv + argc));
     if (!is_explained) app.exit(error);
     return static_cast<int>(ExitCode::usage);
   }
   return static_cast<int>(carry_out(line.command, app.get_name()));
 }
 
-void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name, const std::string& advice) {
+void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name,
+                         const std::string& advice) {
   CLI::App* sub = app.add_subcommand(name)->group("")->prefix_command();
   sub->set_help_flag();
   sub->callback([&line, message = app.get_name() + " " + name + ": " + advice] {

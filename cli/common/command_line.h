@@ -1,4 +1,5 @@
-// The skeleton of a program with subcommands: it parses the arguments, runs the command that they name, and reports errors.
+// The skeleton of a program with subcommands: it parses the arguments, runs the command that they
+// name, and reports errors.
 //
 // Each family of commands has one function, in its options.cc, that adds its subcommands to the
 // parser. Only those files and command_line.cc include the parser, because its header takes seconds
@@ -23,9 +24,11 @@ using Command = std::function<ExitCode()>;
 
 class CommandLine {
  public:
-  std::string program;  // The name by which the program was invoked. Every command that is printed for the user begins with this name.
+  /// The name by which the program was invoked. Every command that is printed for the user begins
+  /// with this name.
+  std::string program;
   std::string text;  // The program and its arguments, quoted for a shell.
-  Command command;  // The selected subcommand sets this field.
+  Command command;   // The selected subcommand sets this field.
 
   /// Returns default options for the parser to fill. The options live until the command has ended.
   template <class Options>
@@ -34,7 +37,8 @@ class CommandLine {
   }
 
  private:
-  std::vector<std::shared_ptr<void>> kept_;  // These objects are not shared. shared_ptr<void> is used because it can destroy any type.
+  /// These objects are not shared. shared_ptr<void> is used because it can destroy any type.
+  std::vector<std::shared_ptr<void>> kept_;
 };
 
 /// Does all the work of a main(). The program's name in help and errors is the file name of
@@ -42,9 +46,11 @@ class CommandLine {
 ///
 /// `add_commands` gives the parser its description and its subcommands.
 /// Returns: the exit status.
-int run_program(int argc, char** argv, const std::function<void(CLI::App&, CommandLine&)>& add_commands);
+int run_program(int argc, char** argv,
+                const std::function<void(CLI::App&, CommandLine&)>& add_commands);
 
 /// Adds a hidden subcommand that always fails with `advice`, which says what to use instead.
-void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name, const std::string& advice);
+void add_removed_command(CLI::App& app, CommandLine& line, const std::string& name,
+                         const std::string& advice);
 
 }  // namespace faultline::cli

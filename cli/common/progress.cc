@@ -18,8 +18,12 @@ constexpr std::uint64_t bar_width = 30;
 }  // namespace
 
 Progress::Progress(std::uint64_t total, std::string unit)
-    : total_(total), unit_(std::move(unit)), terminal_(::isatty(STDERR_FILENO) == 1), started_(std::chrono::steady_clock::now()) {
-  next_ = started_ + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
+    : total_(total),
+      unit_(std::move(unit)),
+      terminal_(::isatty(STDERR_FILENO) == 1),
+      started_(std::chrono::steady_clock::now()) {
+  next_ = started_ +
+          (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
 }
 
 Progress::~Progress() {
@@ -31,7 +35,9 @@ void Progress::say(std::string_view line) const {
   std::fputs(fmt::format("{}{}\n", terminal_ ? "\r\033[K" : "", line).c_str(), stderr);
 }
 
-double Progress::seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
+double Progress::seconds() const {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
+}
 
 void Progress::show(std::uint64_t done, std::uint64_t violations) {
   show(done, fmt::format(", {} violation{}", violations, violations == 1 ? "" : "s"));
@@ -40,10 +46,11 @@ void Progress::show(std::uint64_t done, std::uint64_t violations) {
 void Progress::show(std::uint64_t done, std::string_view note) {
   const auto now = std::chrono::steady_clock::now();
   if (now < next_) return;
-  next_ = now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
+  next_ =
+      now + (terminal_ ? std::chrono::steady_clock::duration(terminal_interval) : line_interval);
   const std::string of_all = total_ == 0 ? "" : fmt::format(" of {}", total_);
-  const std::string metrics =
-      fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_, static_cast<double>(done) / seconds(), note);
+  const std::string metrics = fmt::format("{}{} {}, {:.1f}/s{}", done, of_all, unit_,
+                                          static_cast<double>(done) / seconds(), note);
   if (!terminal_) {
     std::fprintf(stderr, "%s\n", metrics.c_str());
     return;

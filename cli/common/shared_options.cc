@@ -16,18 +16,23 @@ std::optional<Duration> time_of_option(const std::string& text) {
   return time && *time >= Duration{} && *time <= std::chrono::years(1) ? time : std::nullopt;
 }
 
-std::string no_time(const std::string& text) { return "'" + text + "' is not a time such as 500ms, 90s or 10m"; }
+std::string no_time(const std::string& text) {
+  return "'" + text + "' is not a time such as 500ms, 90s or 10m";
+}
 
 unsigned usable_cores() {
   cpu_set_t cores;
-  return ::sched_getaffinity(0, sizeof(cores), &cores) == 0 ? static_cast<unsigned>(CPU_COUNT(&cores)) : 1;
+  return ::sched_getaffinity(0, sizeof(cores), &cores) == 0
+             ? static_cast<unsigned>(CPU_COUNT(&cores))
+             : 1;
 }
 
 /// A single number is a count of seeds if `is_count` is true. Otherwise it is one seed.
 std::optional<harness::SeedRange> parse_seeds(std::string_view text, bool is_count) {
   const std::size_t dots = text.find("..");
   const bool is_range = dots != std::string_view::npos;
-  const std::optional<std::uint64_t> last = integer_value<std::uint64_t>(is_range ? text.substr(dots + 2) : text);
+  const std::optional<std::uint64_t> last =
+      integer_value<std::uint64_t>(is_range ? text.substr(dots + 2) : text);
   std::optional<std::uint64_t> first = is_count ? 1 : last;
   if (is_range) first = integer_value<std::uint64_t>(text.substr(0, dots));
   if (!first || !last || *first > *last) return std::nullopt;
@@ -51,7 +56,8 @@ CLI::Validator as_nanoseconds() {
 
 CLI::Validator as_milliseconds() {
   const auto convert = [](std::string& text) -> std::string {
-    const std::optional<Duration> time = time_of_option(integer_value<std::int64_t>(text) ? text + "ms" : text);
+    const std::optional<Duration> time =
+        time_of_option(integer_value<std::int64_t>(text) ? text + "ms" : text);
     if (!time) return no_time(text);
     text = std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*time).count());
     return {};
@@ -64,40 +70,50 @@ void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option) 
   sub.add_option_function<std::string>(old_name, pass_on)->trigger_on_parse()->group("");
 }
 
-void set_heading(CLI::App& sub, const std::string& heading, std::initializer_list<const char*> names) {
+void set_heading(CLI::App& sub, const std::string& heading,
+                 std::initializer_list<const char*> names) {
   for (const char* name : names) sub.get_option(name)->group(heading);
 }
 
 void add_jobs_option(CLI::App& sub, unsigned& jobs) {
   jobs = usable_cores();
   const auto take = [&jobs](const unsigned& count) { jobs = count == 0 ? usable_cores() : count; };
-  sub.add_option_function<unsigned>("--jobs,-j", take, "Processes that share the work; default: one per core")
+  sub.add_option_function<unsigned>("--jobs,-j", take,
+                                    "Processes that share the work; default: one per core")
       ->check(CLI::Range(0, 1024).description(""))
       ->type_name("N");
 }
 
-void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRange)>& take, const std::string& default_text) {
+void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRange)>& take,
+                       const std::string& default_text) {
   const auto add = [&](const std::string& name, bool is_count, const std::string& help) {
     const auto parse = [=](const std::string& text) {
       const std::optional<harness::SeedRange> seeds = parse_seeds(text, is_count);
-      if (!seeds) throw CLI::ValidationError(name + " " + text + ": expected a number or a range such as 1..1000");
+      if (!seeds)
+        throw CLI::ValidationError(name + " " + text +
+                                   ": expected a number or a range such as 1..1000");
       take(*seeds);
     };
     return sub.add_option_function<std::string>(name, parse, help);
   };
 
-  CLI::Option* seeds = add("--seeds", true, "How many seeds, or which: 1..1000; default: " + default_text)->type_name("N|A..B");
+  CLI::Option* seeds =
+      add("--seeds", true, "How many seeds, or which: 1..1000; default: " + default_text)
+          ->type_name("N|A..B");
   add("--seed", false, "Only this seed")->type_name("N")->excludes(seeds);
 }
 
-CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings, const std::string& help) {
+CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
+                            const std::string& help) {
   return sub.add_option("--set", settings, help)->type_name("KEY=VALUE")->allow_extra_args(false);
 }
 
 void add_output_options(CLI::App& sub, bool& json, CiOptions& ci) {
   sub.add_flag("--json", json, "Report as JSON on stdout");
-  sub.add_option("--junit", ci.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")->type_name("FILE");
-  sub.add_flag("--github,!--no-github", ci.github, "Annotations for GitHub Actions, on stderr")->envname("GITHUB_ACTIONS");
+  sub.add_option("--junit", ci.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")
+      ->type_name("FILE");
+  sub.add_flag("--github,!--no-github", ci.github, "Annotations for GitHub Actions, on stderr")
+      ->envname("GITHUB_ACTIONS");
   set_heading(sub, "Output", {"--json", "--junit", "--github"});
   if (sub.get_option_no_throw("--out") != nullptr) set_heading(sub, "Output", {"--out"});
 }

@@ -1,4 +1,5 @@
-// The options that several commands have. Each is defined here once, so that one idea has one spelling and one unit.
+// The options that several commands have. Each is defined here once, so that one idea has one
+// spelling and one unit.
 #pragma once
 
 #include <functional>
@@ -26,17 +27,20 @@ CLI::Validator as_milliseconds();
 void add_alias(CLI::App& sub, const std::string& old_name, CLI::Option* option);
 
 /// Moves options under a heading of --help. The headings stand in the order of their first options.
-void set_heading(CLI::App& sub, const std::string& heading, std::initializer_list<const char*> names);
+void set_heading(CLI::App& sub, const std::string& heading,
+                 std::initializer_list<const char*> names);
 
 /// Adds --jobs. If the option is absent or 0, `jobs` becomes the number of cores that this process
 /// may use.
 void add_jobs_option(CLI::App& sub, unsigned& jobs);
 
 /// Adds --seeds, which takes N or A..B, and --seed N.
-void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRange)>& take, const std::string& default_text);
+void add_seeds_options(CLI::App& sub, const std::function<void(harness::SeedRange)>& take,
+                       const std::string& default_text);
 
 /// Adds --set KEY=VALUE, which may be repeated.
-CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings, const std::string& help);
+CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
+                            const std::string& help);
 
 /// Adds --json, --junit and --github under the output heading. If the command already has --out,
 /// that option moves there too.

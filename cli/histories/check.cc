@@ -32,14 +32,16 @@ struct Job {
 
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> known) {
   const std::string_view near = closest_word(word, known);
-  return near.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : fmt::format("; did you mean {}?", near);
+  return near.empty() ? fmt::format("; there are {}", fmt::join(known, ", "))
+                      : fmt::format("; did you mean {}?", near);
 }
 
 Result<std::optional<formats::Workload>> chosen_workload(const CheckOptions& options) {
-  const int choices =
-      (options.model.empty() ? 0 : 1) + (options.log ? 1 : 0) + (options.list_append ? 1 : 0) + (options.rw_register ? 1 : 0);
+  const int choices = (options.model.empty() ? 0 : 1) + (options.log ? 1 : 0) +
+                      (options.list_append ? 1 : 0) + (options.rw_register ? 1 : 0);
   if (choices > 1)
-    return Error(Errc::invalid_argument, "--model, --log, --elle-list-append and --elle-register exclude each other");
+    return Error(Errc::invalid_argument,
+                 "--model, --log, --elle-list-append and --elle-register exclude each other");
   using formats::Workload;
   using formats::WorkloadKind;
   if (options.log) return std::optional(Workload{WorkloadKind::log});
@@ -61,11 +63,13 @@ Result<std::uint64_t> count_of(std::string_view text) {
 
 Result<Ratio> ratio_of(std::string_view text) {
   const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos) return Error(Errc::invalid_argument, "expected a fraction such as 9/10");
+  if (slash == std::string_view::npos)
+    return Error(Errc::invalid_argument, "expected a fraction such as 9/10");
   const std::uint64_t part = TRY(count_of(text.substr(0, slash)));
   const std::uint64_t whole = TRY(count_of(text.substr(slash + 1)));
   constexpr std::uint64_t most = 1'000'000'000;
-  if (whole == 0 || whole > most || part > whole) return Error(Errc::invalid_argument, "expected a fraction from 0 to 1");
+  if (whole == 0 || whole > most || part > whole)
+    return Error(Errc::invalid_argument, "expected a fraction from 0 to 1");
   return Ratio{static_cast<std::uint32_t>(part), static_cast<std::uint32_t>(whole)};
 }
 
@@ -73,7 +77,8 @@ Result<Ratio> ratio_of(std::string_view text) {
 Result<> require(std::string_view text, checkers::Requirements& required) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
-  const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+  const std::string_view value =
+      equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
 
   if (name == "acknowledged") {
     required.min_acknowledged = TRY(count_of(value));
@@ -110,24 +115,28 @@ Result<FileTask> common_task(const CheckOptions& options) {
     std::vector<std::string_view> names;
     for (const formats::Format format : formats::all_formats()) names.push_back(to_string(format));
     if (!task.format)
-      return Error(Errc::invalid_argument,
-                   fmt::format("--format {}: unknown{}", options.format, did_you_mean(options.format, names)));
+      return Error(Errc::invalid_argument, fmt::format("--format {}: unknown{}", options.format,
+                                                       did_you_mean(options.format, names)));
   }
 
   task.workload = TRY(chosen_workload(options));
   if (!options.consistency.empty()) {
     const auto level = transactions::parse_consistency_level(options.consistency);
     std::vector<std::string_view> names;
-    for (const transactions::ConsistencyLevel each : transactions::all_consistency_levels()) names.push_back(to_string(each));
+    for (const transactions::ConsistencyLevel each : transactions::all_consistency_levels())
+      names.push_back(to_string(each));
     if (!level)
       return Error(Errc::invalid_argument,
-                   fmt::format("--consistency {}: unknown{}", options.consistency, did_you_mean(options.consistency, names)));
+                   fmt::format("--consistency {}: unknown{}", options.consistency,
+                               did_you_mean(options.consistency, names)));
     task.level = *level;
   }
 
   for (const std::string& text : options.required) {
     const Result<> added = require(text, task.required);
-    if (!added) return Error(Errc::invalid_argument, fmt::format("--require {}: {}", text, added.error().detail));
+    if (!added)
+      return Error(Errc::invalid_argument,
+                   fmt::format("--require {}: {}", text, added.error().detail));
   }
 
   for (const std::string& name : options.tolerated) {
@@ -139,7 +148,9 @@ Result<FileTask> common_task(const CheckOptions& options) {
   task.initial = options.initial;
   for (const std::string& text : options.promised) {
     const Result<> added = add_promise(text, task.promises);
-    if (!added) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, added.error().detail));
+    if (!added)
+      return Error(Errc::invalid_argument,
+                   fmt::format("--guarantee {}: {}", text, added.error().detail));
   }
 
   task.memory_bytes = options.memory_bytes;
@@ -166,7 +177,9 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
   }
 
   if (options.merge) {
-    std::erase_if(paths, [](const std::string& path) { return std::filesystem::path(path).filename() == manifest_name; });
+    std::erase_if(paths, [](const std::string& path) {
+      return std::filesystem::path(path).filename() == manifest_name;
+    });
     if (paths.empty()) return std::vector<Job>();
     Job job{common, std::nullopt, {}};
     job.task.paths = paths;
@@ -236,7 +249,8 @@ bool check_all(std::vector<Job>& jobs, unsigned processes) {
   const auto work = [&](std::uint64_t index) { return to_message(check_file(jobs[index].task)); };
   const bool started = harness::run_in_workers(
       {0, jobs.size() - 1}, processes, work,
-      {.on_result = [&](std::uint64_t index, const std::string& response) { settle(index, file_report_from(response)); },
+      {.on_result = [&](std::uint64_t index,
+                        const std::string& response) { settle(index, file_report_from(response)); },
        .on_crash =
            [&](std::uint64_t index, const std::string& how) {
              FileReport report;
@@ -254,12 +268,16 @@ bool check_all(std::vector<Job>& jobs, unsigned processes) {
 // Bad input takes priority, because the user has to fix the input before any verdict is meaningful.
 ExitCode exit_code_of(const std::vector<Job>& jobs) {
   const auto any = [&](Outcome outcome) {
-    return std::ranges::any_of(jobs, [&](const Job& job) { return !job.expected && job.report.outcome == outcome; });
+    return std::ranges::any_of(
+        jobs, [&](const Job& job) { return !job.expected && job.report.outcome == outcome; });
   };
-  if (std::ranges::any_of(jobs, [](const Job& job) { return job.report.outcome == Outcome::crashed; })) return ExitCode::internal;
+  if (std::ranges::any_of(jobs,
+                          [](const Job& job) { return job.report.outcome == Outcome::crashed; }))
+    return ExitCode::internal;
   if (any(Outcome::bad_input)) return ExitCode::usage;
   if (any(Outcome::invalid)) return ExitCode::invalid;
-  if (std::ranges::any_of(jobs, [](const Job& job) { return job.expected && is_wrong(job); })) return ExitCode::invalid;
+  if (std::ranges::any_of(jobs, [](const Job& job) { return job.expected && is_wrong(job); }))
+    return ExitCode::invalid;
   return any(Outcome::unknown) ? ExitCode::no_verdict : ExitCode::ok;
 }
 
@@ -282,26 +300,33 @@ void print_text(const std::vector<Job>& jobs) {
     }
 
     const bool whole = jobs.size() == 1 || (is_wrong(job) && shown++ < reports_shown);
-    std::FILE* to = job.report.outcome == Outcome::bad_input || job.report.outcome == Outcome::crashed ? stderr : stdout;
+    std::FILE* to =
+        job.report.outcome == Outcome::bad_input || job.report.outcome == Outcome::crashed ? stderr
+                                                                                           : stdout;
     if (whole) {
       std::fprintf(to, "%s\n", job.report.text.c_str());
     } else {
-      std::printf("%s: %s\n", job.task.name().c_str(), outcome_text(job.report.outcome, job.report.impact).c_str());
+      std::printf("%s: %s\n", job.task.name().c_str(),
+                  outcome_text(job.report.outcome, job.report.impact).c_str());
     }
   }
   if (jobs.size() == 1 && !jobs.front().expected) return;
 
   const auto count = [&](Outcome outcome) {
-    return std::ranges::count_if(jobs, [&](const Job& job) { return job.report.outcome == outcome; });
+    return std::ranges::count_if(jobs,
+                                 [&](const Job& job) { return job.report.outcome == outcome; });
   };
-  std::printf("%zu histories: %td valid, %td invalid, %td unknown, %td bad input\n", jobs.size(), count(Outcome::valid),
-              count(Outcome::invalid), count(Outcome::unknown), count(Outcome::bad_input));
-  const auto expected = std::ranges::count_if(jobs, [](const Job& job) { return job.expected.has_value(); });
+  std::printf("%zu histories: %td valid, %td invalid, %td unknown, %td bad input\n", jobs.size(),
+              count(Outcome::valid), count(Outcome::invalid), count(Outcome::unknown),
+              count(Outcome::bad_input));
+  const auto expected =
+      std::ranges::count_if(jobs, [](const Job& job) { return job.expected.has_value(); });
   if (expected > 0) std::printf("%zu of %td are as the manifest says\n", as_expected, expected);
 }
 
 bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
-  const auto sampled = std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
+  const auto sampled =
+      std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
   if (sampled == jobs.end()) {
     std::fprintf(stderr, "%s: not written, there is no finding to draw\n", path.c_str());
     return true;
@@ -323,7 +348,8 @@ Result<> place_pages(const CheckOptions& options, std::vector<Job>& jobs) {
     job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
     job.task.command = options.command;
     TRY(harness::check_output(job.task.out + "/report.html"));
-    harness::remove_output(job.task.out + "/report.html");  // The old page is removed, because an unreadable history gets no new page to replace it.
+    // The old page is removed, because an unreadable history gets no new page to replace it.
+    harness::remove_output(job.task.out + "/report.html");
   }
   return {};
 }
@@ -334,7 +360,8 @@ bool announce_pages(const std::string& folder, bool several) {
   std::error_code ignored;
   std::fflush(stdout);
   if (!indexed) std::fprintf(stderr, "%s\n", indexed.error().detail.c_str());
-  if (indexed && std::filesystem::exists(page, ignored)) std::fprintf(stderr, "report: %s\n", page.c_str());
+  if (indexed && std::filesystem::exists(page, ignored))
+    std::fprintf(stderr, "report: %s\n", page.c_str());
   return static_cast<bool>(indexed);
 }
 
@@ -343,9 +370,11 @@ std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
   std::vector<reports::TestCase> cases;
   for (const Job& job : jobs) {
     const FileReport& report = job.report;
-    const std::string found = fmt::format("{}{}{}", outcome_text(report.outcome, report.impact),
-                                          report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
-    const Status wrong = job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
+    const std::string found =
+        fmt::format("{}{}{}", outcome_text(report.outcome, report.impact),
+                    report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
+    const Status wrong =
+        job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
     const Status right = report.impact.any() && !job.expected ? Status::affected : Status::passed;
     cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : right,
                      report.failures.empty() ? found : report.failures.front(),
@@ -358,7 +387,8 @@ std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
 
 ExitCode check(const CheckOptions& options) {
   const Result<FileTask> common = common_task(options);
-  Result<std::vector<Job>> jobs = common ? jobs_of(options, *common) : Result<std::vector<Job>>(common.error());
+  Result<std::vector<Job>> jobs =
+      common ? jobs_of(options, *common) : Result<std::vector<Job>>(common.error());
   if (!jobs) {
     std::fprintf(stderr, "%s\n", jobs.error().detail.c_str());
     return ExitCode::usage;
@@ -369,7 +399,8 @@ ExitCode check(const CheckOptions& options) {
   }
 
   if (!prepare_ci(options.ci)) return ExitCode::usage;
-  if (const Result<> placed = options.out.empty() ? Result<>() : place_pages(options, *jobs); !placed) {
+  if (const Result<> placed = options.out.empty() ? Result<>() : place_pages(options, *jobs);
+      !placed) {
     std::fprintf(stderr, "--out %s\n", placed.error().detail.c_str());
     return ExitCode::usage;
   }
@@ -389,7 +420,8 @@ ExitCode check(const CheckOptions& options) {
     std::fprintf(stderr, "%s: cannot be written\n", options.dot.c_str());
     return ExitCode::usage;
   }
-  if (!options.out.empty() && !announce_pages(options.out, jobs->size() > 1)) return ExitCode::usage;
+  if (!options.out.empty() && !announce_pages(options.out, jobs->size() > 1))
+    return ExitCode::usage;
 
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   return tell_ci(options.ci, "histories", test_cases_of(*jobs), took.count(), exit_code_of(*jobs));

@@ -12,20 +12,24 @@
 namespace faultline::cli {
 
 struct CheckOptions {
-  std::vector<std::string> files;  // The files to check, where "-" means stdin. A manifest.json lists files with their expected results.
+  /// The files to check, where "-" means stdin. A manifest.json lists files with their expected
+  /// results.
+  std::vector<std::string> files;
   bool merge = false;  // If true, the files come from different clients of the same run.
   std::string format;  // If empty, the format is detected from the file.
   std::string model;
   bool log = false;
   bool list_append = false;
   bool rw_register = false;
-  std::string consistency;  // If empty, the strictest consistency model is checked.
+  std::string consistency;             // If empty, the strictest consistency model is checked.
   std::vector<std::string> tolerated;  // The anomalies that do not count as failures.
-  std::vector<std::string> promised;  // The guarantees of a log in addition to order. See cli/histories/promises.h.
-  std::optional<std::string> initial;  // The initial values of registers and keys. See checkers/formats/convert/initial_values.h.
+  /// The guarantees of a log in addition to order. See cli/histories/promises.h.
+  std::vector<std::string> promised;
+  /// The initial values of registers and keys. See checkers/formats/convert/initial_values.h.
+  std::optional<std::string> initial;
   bool json = false;
   std::string dot;
-  std::string out;  // The folder for the report pages, or empty to write no pages.
+  std::string out;      // The folder for the report pages, or empty to write no pages.
   std::string command;  // The original command line, which the pages show.
   CiOptions ci;
   std::uint64_t memory_bytes = std::uint64_t{2} << 30;

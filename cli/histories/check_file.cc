@@ -48,7 +48,8 @@ void limit_memory([[maybe_unused]] std::uint64_t bytes) {
   return;
 #endif
 #endif
-  constexpr std::uint64_t program_bytes = 256 * mebibyte;  // This allowance covers code, libraries and stacks.
+  // This allowance covers code, libraries and stacks.
+  constexpr std::uint64_t program_bytes = 256 * mebibyte;
   const rlimit limit{bytes + program_bytes, bytes + program_bytes};
   ::setrlimit(RLIMIT_AS, &limit);
 #endif
@@ -56,7 +57,8 @@ void limit_memory([[maybe_unused]] std::uint64_t bytes) {
 
 class FileChecker {
  public:
-  explicit FileChecker(const FileTask& task) : task_(task), started_(std::chrono::steady_clock::now()) {}
+  explicit FileChecker(const FileTask& task)
+      : task_(task), started_(std::chrono::steady_clock::now()) {}
 
   Result<FileReport> run() {
     const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(task_.paths, task_.format));
@@ -66,10 +68,13 @@ class FileChecker {
     TRY(check_workload(workload, *input));
     if (timed_out_)
       return out_of_reach(name_,
-                          fmt::format("the time limit of {} s expired while the file was read", task_.timeout_ns / 1'000'000'000));
+                          fmt::format("the time limit of {} s expired while the file was read",
+                                      task_.timeout_ns / 1'000'000'000));
     outcome_.unmet = unmet(task_.required, outcome_.verdict.vacuity);
-    if (!anything_succeeded()) doubt_ = "no read and no write succeeded, so the history proves nothing";
-    if (outcome_.verdict.outcome == checkers::Verdict::Outcome::valid && outcome_.unmet.empty() && !doubt_.empty()) {
+    if (!anything_succeeded())
+      doubt_ = "no read and no write succeeded, so the history proves nothing";
+    if (outcome_.verdict.outcome == checkers::Verdict::Outcome::valid && outcome_.unmet.empty() &&
+        !doubt_.empty()) {
       outcome_.verdict.outcome = checkers::Verdict::Outcome::unknown;
       outcome_.verdict.reason = doubt_;
     }
@@ -79,34 +84,45 @@ class FileChecker {
   }
 
  private:
-  double seconds() const { return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count(); }
+  double seconds() const {
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
+  }
   bool time_is_over() const {
-    return task_.timeout_ns > 0 && std::chrono::steady_clock::now() - started_ > std::chrono::nanoseconds(task_.timeout_ns);
+    return task_.timeout_ns > 0 &&
+           std::chrono::steady_clock::now() - started_ > std::chrono::nanoseconds(task_.timeout_ns);
   }
 
   // Assign, seek and subscribe do not count, because a consumer performs them without the system
   // under test.
   bool anything_succeeded() const {
     if (!outcome_.history) return outcome_.verdict.vacuity.ok > 0;
-    return std::ranges::any_of(outcome_.history->operations, [](const checkers::LogOperation& operation) {
-      using Kind = checkers::OperationKind;
-      const bool local = operation.kind == Kind::assign || operation.kind == Kind::seek || operation.kind == Kind::subscribe;
-      return operation.told() == checkers::Outcome::ok && !local;
-    });
+    return std::ranges::any_of(
+        outcome_.history->operations, [](const checkers::LogOperation& operation) {
+          using Kind = checkers::OperationKind;
+          const bool local = operation.kind == Kind::assign || operation.kind == Kind::seek ||
+                             operation.kind == Kind::subscribe;
+          return operation.told() == checkers::Outcome::ok && !local;
+        });
   }
 
-  bool tolerates(std::string_view anomaly) const { return std::ranges::find(task_.tolerated, anomaly) != task_.tolerated.end(); }
+  bool tolerates(std::string_view anomaly) const {
+    return std::ranges::find(task_.tolerated, anomaly) != task_.tolerated.end();
+  }
 
   Result<formats::InitialValues> given_initial() const {
     if (!task_.initial) return formats::InitialValues();
     Result<formats::InitialValues> initial = formats::InitialValues::parse(*task_.initial);
-    if (!initial) return Error(Errc::invalid_argument, fmt::format("--initial {}: {}", *task_.initial, initial.error().detail));
+    if (!initial)
+      return Error(Errc::invalid_argument,
+                   fmt::format("--initial {}: {}", *task_.initial, initial.error().detail));
     return initial;
   }
 
   Result<> tell_initial(const formats::InitialValues& initial, std::span<const std::string> keys) {
     if (task_.initial && initial.misses(keys))
-      return Error(Errc::invalid_argument, fmt::format("{}: --initial {}: the history has no such key", name_, *task_.initial));
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("{}: --initial {}: the history has no such key", name_, *task_.initial));
     if (initial.empty()) return {};
     outcome_.said.push_back("starts with   " + initial.text());
     outcome_.extra["initial"] = initial.text();
@@ -120,7 +136,8 @@ class FileChecker {
       if (told && is_linearizable_set(*told)) return formats::linearizable_set;
     }
     if (task_.workload) return *task_.workload;
-    const formats::Guess guess = TRY(input.guess_workload("give --model M, --log, --elle-list-append or --elle-register"));
+    const formats::Guess guess =
+        TRY(input.guess_workload("give --model M, --log, --elle-list-append or --elle-register"));
     outcome_.guessed = guess.reason;
     return *guess.workload;
   }
@@ -142,12 +159,14 @@ class FileChecker {
   template <class Converter>
   Result<> feed(Converter& converter, HistoryInput& input) {
     std::optional<Progress> progress;
-    if (task_.show_progress && input.size_bytes() > 0) progress.emplace(input.size_bytes() / mebibyte, "MiB read");
+    if (task_.show_progress && input.size_bytes() > 0)
+      progress.emplace(input.size_bytes() / mebibyte, "MiB read");
     formats::EventReader& reader = input.reader();
     formats::Event event;
     for (std::uint32_t count = 1; TRY(reader.next(event)); ++count) {
       TRY(converter.add(event, reader));
-      if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>) TRY(transcript_.add(event, reader));
+      if (!task_.out.empty() && !std::is_same_v<Converter, formats::LogConverter>)
+        TRY(transcript_.add(event, reader));
       if (count % events_per_look != 0) continue;
       if (progress) progress->show(input.bytes_read() / mebibyte, "");
       timed_out_ = time_is_over();
@@ -158,22 +177,28 @@ class FileChecker {
 
   Result<> check_run_log(HistoryInput& input) {
     const std::unique_ptr<formats::LogConverter> converter =
-        input.format() == formats::Format::jsonl ? formats::make_log_converter() : formats::make_kafka_converter();
+        input.format() == formats::Format::jsonl ? formats::make_log_converter()
+                                                 : formats::make_kafka_converter();
     TRY(feed(*converter, input));
     if (timed_out_) return {};
     checkers::LogHistory history = std::move(*converter).take();
 
     Result<checkers::LogPromises> promises = promises_for(history, task_.promises);
-    if (!promises) return Error(promises.error().code, fmt::format("{}: --guarantee {}", name_, promises.error().detail));
+    if (!promises)
+      return Error(promises.error().code,
+                   fmt::format("{}: --guarantee {}", name_, promises.error().detail));
     promises->final_polls_are_whole = true;
     promises->dependencies = checkers::Dependencies::reads;
-    promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(), task_.tolerated.end());
-    if (promises->linearizable) promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
+    promises->tolerated.insert(promises->tolerated.end(), task_.tolerated.begin(),
+                               task_.tolerated.end());
+    if (promises->linearizable)
+      promises->linearizable->duplicates_allowed = tolerates(checkers::anomaly::duplicate);
 
     outcome_.checker = "log";
     outcome_.verdict = checkers::check_run_log(history, *promises);
     if (!task_.promises.texts.empty())
-      outcome_.said.push_back(fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
+      outcome_.said.push_back(
+          fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
     outcome_.details = reports::findings_text(outcome_.verdict, &history);
     if (task_.picture && !outcome_.verdict.findings.empty()) {
       outcome_.dot = reports::spacetime_dot(history, outcome_.verdict.findings.front());
@@ -201,16 +226,19 @@ class FileChecker {
     outcome_.said.push_back(fmt::format("decided by    {}", result.algorithm));
     outcome_.extra["linearizability"] = reports::linearizability_json(result);
     if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
-      doubt_ = fmt::format("no read has looked at {}{} since elements were added, so it is unknown whether they are there",
-                           sets.front().empty() ? "the set" : "set " + sets.front(),
-                           sets.size() == 1 ? "" : fmt::format(" and {} more", sets.size() - 1));
+      doubt_ = fmt::format(
+          "no read has looked at {}{} since elements were added, so it is unknown whether they are "
+          "there",
+          sets.front().empty() ? "the set" : "set " + sets.front(),
+          sets.size() == 1 ? "" : fmt::format(" and {} more", sets.size() - 1));
     }
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
 
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
       outcome_.said.emplace_back("starts with   nothing; --initial VALUE changes that");
     if (model == formats::Model::queue && !outcome_.guessed.empty())
-      outcome_.said.emplace_back("order         first in, first out; --model total-queue or unordered-queue allows any");
+      outcome_.said.emplace_back(
+          "order         first in, first out; --model total-queue or unordered-queue allows any");
     outcome_.details = reports::findings_text(outcome_.verdict, nullptr) + witness_text(result);
     if (task_.picture) outcome_.dot = reports::lanes_dot(result);
     return {};
@@ -221,9 +249,11 @@ class FileChecker {
     formats::MessagingConverter converter(checker, std::move(initial));
     TRY(feed(converter, input));
     if (timed_out_) return {};
-    if (!converter.initial().empty()) outcome_.said.push_back("starts with   " + converter.initial().text());
+    if (!converter.initial().empty())
+      outcome_.said.push_back("starts with   " + converter.initial().text());
     outcome_.checker = to_string(checker);
-    add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated), outcome_);
+    add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated),
+                         outcome_);
     return {};
   }
 
@@ -233,21 +263,26 @@ class FileChecker {
     TRY(feed(converter, input));
     if (timed_out_) return {};
     const formats::ReadTransactions read = std::move(converter).take();
-    if (read.cut_short) return Error(Errc::too_large, name_ + ": more than 4 billion events, keys or values are too many");
+    if (read.cut_short)
+      return Error(Errc::too_large,
+                   name_ + ": more than 4 billion events, keys or values are too many");
     TRY(tell_initial(read.initial, read.history.keys));
 
     transactions::TransactionOptions options;
     options.tolerated = task_.tolerated;
-    options.workload = lists ? transactions::Workload::list_append : transactions::Workload::rw_register;
+    options.workload =
+        lists ? transactions::Workload::list_append : transactions::Workload::rw_register;
     options.level = task_.level;
     options.out_of_budget = [this] { return time_is_over(); };
     const transactions::TransactionVerdict result = check_level(read.history, options);
 
-    outcome_.checker = fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
+    outcome_.checker =
+        fmt::format("{}, {}", lists ? "elle-list-append" : "elle-register", to_string(task_.level));
     outcome_.verdict = result.verdict;
     outcome_.verdict.vacuity = read.vacuity;
     for (checkers::Finding& finding : outcome_.verdict.findings) {
-      for (std::uint32_t& operation : finding.witness) operation = read.history.transactions[operation].source;
+      for (std::uint32_t& operation : finding.witness)
+        operation = read.history.transactions[operation].source;
     }
 
     if (!result.ruled_out.empty()) {
@@ -260,10 +295,12 @@ class FileChecker {
 
     outcome_.extra["cycles"] = nlohmann::ordered_json::array();
     for (const transactions::Cycle& cycle : result.cycles) {
-      outcome_.extra["cycles"].push_back(nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));
+      outcome_.extra["cycles"].push_back(
+          nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));
     }
     outcome_.details = reports::findings_text(result.verdict, nullptr);
-    if (task_.picture && !result.cycles.empty()) outcome_.dot = cycle_dot(read.history, result.cycles.front());
+    if (task_.picture && !result.cycles.empty())
+      outcome_.dot = cycle_dot(read.history, result.cycles.front());
     return {};
   }
 
@@ -272,7 +309,8 @@ class FileChecker {
   const std::chrono::steady_clock::time_point started_;
   CheckOutcome outcome_;
   Transcript transcript_;
-  std::string doubt_;  // The reason why the history cannot be called valid although it has no finding.
+  // The reason why the history cannot be called valid although it has no finding.
+  std::string doubt_;
   bool timed_out_ = false;
 };
 
@@ -285,8 +323,10 @@ FileReport check_file(const FileTask& task) {
     if (report) return *report;
     return bad_input(task.name(), report.error().detail);
   } catch (const std::bad_alloc&) {
-    return out_of_reach(task.name(), fmt::format("the history and its check need more than {} MiB; --memory 8G allows more",
-                                                 task.memory_bytes / mebibyte));
+    return out_of_reach(
+        task.name(),
+        fmt::format("the history and its check need more than {} MiB; --memory 8G allows more",
+                    task.memory_bytes / mebibyte));
   }
 }
 

@@ -28,13 +28,14 @@ struct FileTask {
   std::uint64_t memory_bytes = 0;
   std::int64_t timeout_ns = 0;  // The value 0 means no time limit.
   bool picture = false;
-  std::string out;  // The folder for the report page, or empty to write no page.
+  std::string out;      // The folder for the report page, or empty to write no page.
   std::string command;  // The command line that the page shows.
   bool show_progress = false;
 
   /// Returns the file name for messages, such as "a.jsonl" or "a.jsonl and 2 more".
   std::string name() const {
-    return paths.front() + (paths.size() > 1 ? " and " + std::to_string(paths.size() - 1) + " more" : std::string());
+    return paths.front() + (paths.size() > 1 ? " and " + std::to_string(paths.size() - 1) + " more"
+                                             : std::string());
   }
 };
 
@@ -44,8 +45,8 @@ struct FileReport {
 
   Outcome outcome = Outcome::valid;
   std::vector<std::string> failures;  // The names of the anomalies that make the history invalid.
-  std::string text;  // The report for a terminal.
-  std::string json;  // The report as one JSON object.
+  std::string text;                   // The report for a terminal.
+  std::string json;                   // The report as one JSON object.
   checkers::Impact impact;
   std::string dot;  // The graph of the first finding, if it was requested.
 };

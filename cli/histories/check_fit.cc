@@ -16,7 +16,8 @@ namespace {
 std::vector<std::string> anomalies_of(const formats::Workload& workload) {
   const formats::WorkloadKind kind = workload.kind;
   if (kind == formats::WorkloadKind::messaging) return messaging::anomalies_of(workload.checker);
-  if (kind != formats::WorkloadKind::log && kind != formats::WorkloadKind::model) return transactions::all_anomalies();
+  if (kind != formats::WorkloadKind::log && kind != formats::WorkloadKind::model)
+    return transactions::all_anomalies();
   std::vector<std::string> names{std::string(checkers::anomaly::not_linearizable)};
   if (kind == formats::WorkloadKind::model) return names;
   for (const checkers::Rule& rule : checkers::all_rules()) {
@@ -28,7 +29,8 @@ std::vector<std::string> anomalies_of(const formats::Workload& workload) {
 
 bool starts_empty(const formats::Workload& workload) {
   if (workload.kind == formats::WorkloadKind::model) return !has_initial_values(workload.model);
-  if (workload.kind == formats::WorkloadKind::messaging) return workload.checker != messaging::Checker::bank;
+  if (workload.kind == formats::WorkloadKind::messaging)
+    return workload.checker != messaging::Checker::bank;
   return workload.kind != formats::WorkloadKind::rw_register;
 }
 
@@ -36,16 +38,21 @@ bool starts_empty(const formats::Workload& workload) {
 
 Result<> check_fit(const FileTask& task, const formats::Workload& workload) {
   if (workload.kind != formats::WorkloadKind::log && !task.promises.texts.empty())
-    return Error(Errc::invalid_argument, "--guarantee applies to logs, and this history is not a log");
-  if (task.initial && starts_empty(workload)) {
     return Error(Errc::invalid_argument,
-                 fmt::format("--initial applies to registers, kv and banks, but this history is checked as {}", to_string(workload)));
+                 "--guarantee applies to logs, and this history is not a log");
+  if (task.initial && starts_empty(workload)) {
+    return Error(
+        Errc::invalid_argument,
+        fmt::format(
+            "--initial applies to registers, kv and banks, but this history is checked as {}",
+            to_string(workload)));
   }
   const std::vector<std::string> known = anomalies_of(workload);
   for (const std::string& name : task.tolerated) {
     if (std::ranges::find(known, name) != known.end()) continue;
     return Error(Errc::invalid_argument,
-                 fmt::format("--tolerate {}: not an anomaly of {}, which has {}", name, to_string(workload), fmt::join(known, ", ")));
+                 fmt::format("--tolerate {}: not an anomaly of {}, which has {}", name,
+                             to_string(workload), fmt::join(known, ", ")));
   }
   return {};
 }

@@ -23,18 +23,23 @@ bool changes_state(const formats::Event& event) {
 
 }  // namespace
 
-reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding) {
-  reports::Diagram diagram{.subject = finding.subject.name, .subjects_title = "Partitions", .counted = "records"};
-  diagram.has_clock =
-      std::ranges::any_of(history.operations, [](const checkers::LogOperation& done) { return done.completed != Time{}; });
+reports::Diagram diagram_of_log(const checkers::LogHistory& history,
+                                const checkers::Finding& finding) {
+  reports::Diagram diagram{
+      .subject = finding.subject.name, .subjects_title = "Partitions", .counted = "records"};
+  diagram.has_clock = std::ranges::any_of(
+      history.operations,
+      [](const checkers::LogOperation& done) { return done.completed != Time{}; });
   if (diagram.has_clock) diagram.faults = history.faults;
   set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
-  diagram.group = reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
+  diagram.group =
+      reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
   return diagram;
 }
 
 void Transcript::advance(const formats::Event& event) {
-  constexpr std::int64_t limit = INT64_MAX / 4;  // This limit keeps the difference of any two times from overflowing.
+  // This limit keeps the difference of any two times from overflowing.
+  constexpr std::int64_t limit = INT64_MAX / 4;
   const std::int64_t time = std::clamp(event.time.value_or(-limit), -limit, limit);
   if (events_ == 0 && event.time) zero_ = time;
   now_ = zero_ ? std::max(now_, Time(Duration(time - *zero_))) : Time(1s * events_);
@@ -61,9 +66,10 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   }
 
   if (number == operations_.size()) {
-    operations_.push_back({.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
-                           .begin = now_,
-                           .writes = changes_state(event)});
+    operations_.push_back(
+        {.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
+         .begin = now_,
+         .writes = changes_state(event)});
     if (!event.key.is_nil()) operations_.back().subjects = {formats::plain_text(event.key)};
   }
 
@@ -81,37 +87,45 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
     const std::string key = operation.subjects.empty() ? "" : operation.subjects.front() + " ";
     operation.text = fmt::format("op {}: {} {}{}", number, event.f, key, to_edn(event.value));
   }
-  if (event.type != EventType::invoke) operation.text += fmt::format(": {}", to_string(operation.outcome));
+  if (event.type != EventType::invoke)
+    operation.text += fmt::format(": {}", to_string(operation.outcome));
   return {};
 }
 
 reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
-  reports::Diagram diagram{.has_clock = zero_.has_value(), .faults = std::move(faults_).take(now_), .subjects_title = "Keys"};
+  reports::Diagram diagram{.has_clock = zero_.has_value(),
+                           .faults = std::move(faults_).take(now_),
+                           .subjects_title = "Keys"};
   set_operations(diagram, std::move(operations_), witness);
   return diagram;
 }
 
-Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome, const FileReport& report, Transcript transcript) {
+Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome,
+                          const FileReport& report, Transcript transcript) {
   const checkers::Verdict& verdict = check_outcome.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
 
-  reports::Diagram diagram =
-      check_outcome.history ? diagram_of_log(*check_outcome.history, finding) : std::move(transcript).diagram(finding.witness);
+  reports::Diagram diagram = check_outcome.history ? diagram_of_log(*check_outcome.history, finding)
+                                                   : std::move(transcript).diagram(finding.witness);
   diagram.cycle = finding.cycle;
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
 
-  reports::Summary summary{.name = task.name(),
-                           .verdict = std::string(to_string(report.outcome)),
-                           .headline = "The history keeps every promise that was checked",
-                           .details = check_outcome.details,
-                           .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
-                           .settings = {check_outcome.checker},
-                           .command = task.command,
-                           .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
-  if (!check_outcome.unmet.empty()) summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
-  if (report.outcome == FileReport::Outcome::unknown) summary.headline = "There is no verdict: " + verdict.reason;
-  if (broken) set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);
+  reports::Summary summary{
+      .name = task.name(),
+      .verdict = std::string(to_string(report.outcome)),
+      .headline = "The history keeps every promise that was checked",
+      .details = check_outcome.details,
+      .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
+      .settings = {check_outcome.checker},
+      .command = task.command,
+      .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
+  if (!check_outcome.unmet.empty())
+    summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
+  if (report.outcome == FileReport::Outcome::unknown)
+    summary.headline = "There is no verdict: " + verdict.reason;
+  if (broken)
+    set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);
   set_impact(summary, verdict.impact);
   summary.explanation.chain = witness_chain(diagram);
 

@@ -37,10 +37,12 @@ class Transcript {
 };
 
 /// Builds a diagram of the operations and faults of a log, and marks the witness of `finding`.
-reports::Diagram diagram_of_log(const checkers::LogHistory& history, const checkers::Finding& finding);
+reports::Diagram diagram_of_log(const checkers::LogHistory& history,
+                                const checkers::Finding& finding);
 
 /// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
 /// io_error.
-Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome, const FileReport& report, Transcript transcript);
+Result<> write_check_page(const FileTask& task, const CheckOutcome& check_outcome,
+                          const FileReport& report, Transcript transcript);
 
 }  // namespace faultline::cli

@@ -16,17 +16,22 @@ using nlohmann::ordered_json;
 using Outcome = FileReport::Outcome;
 
 std::string share(std::uint64_t part, std::uint64_t whole) {
-  return whole == 0 ? "0.0 %" : fmt::format("{}.{} %", part * 100 / whole, part * 1000 / whole % 10);
+  return whole == 0 ? "0.0 %"
+                    : fmt::format("{}.{} %", part * 100 / whole, part * 1000 / whole % 10);
 }
 
 // Does the same as reports::vacuity_text for a history that is not about a log.
 std::string tested_text(const checkers::Vacuity& did) {
-  std::string text =
-      fmt::format("  operations    {} ({} that write, {} that only read): {} ok, {} failed, {} indefinite ({})\n", did.operations,
-                  did.sends, did.polls, did.ok, did.failed, did.indefinite, share(did.indefinite, did.operations));
-  text += fmt::format("  acknowledged  {} writes; {} reads returned a result\n", did.acknowledged, did.ok_polls);
+  std::string text = fmt::format(
+      "  operations    {} ({} that write, {} that only read): {} ok, {} failed, {} indefinite "
+      "({})\n",
+      did.operations, did.sends, did.polls, did.ok, did.failed, did.indefinite,
+      share(did.indefinite, did.operations));
+  text += fmt::format("  acknowledged  {} writes; {} reads returned a result\n", did.acknowledged,
+                      did.ok_polls);
   text += fmt::format("  objects       {}\n", did.partitions);
-  text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults, did.faults_overlapping);
+  text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults,
+                      did.faults_overlapping);
   return text;
 }
 
@@ -39,19 +44,27 @@ Outcome outcome_of(const CheckOutcome& check_outcome) {
 
 std::string prose_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
   const checkers::Verdict& verdict = check_outcome.verdict;
-  std::string text = fmt::format("{}: {}\n", path, outcome_text(outcome_of(check_outcome), verdict.impact));
-  text += fmt::format("  checked as    {}, format {}{}\n", check_outcome.checker, check_outcome.format,
-                      check_outcome.guessed.empty() ? "" : fmt::format(" (detected from the file: {})", check_outcome.guessed));
+  std::string text =
+      fmt::format("{}: {}\n", path, outcome_text(outcome_of(check_outcome), verdict.impact));
+  text +=
+      fmt::format("  checked as    {}, format {}{}\n", check_outcome.checker, check_outcome.format,
+                  check_outcome.guessed.empty()
+                      ? ""
+                      : fmt::format(" (detected from the file: {})", check_outcome.guessed));
   for (const std::string& line : check_outcome.said) text += fmt::format("  {}\n", line);
-  if (verdict.outcome == checkers::Verdict::Outcome::unknown) text += fmt::format("  unknown       {}\n", verdict.reason);
+  if (verdict.outcome == checkers::Verdict::Outcome::unknown)
+    text += fmt::format("  unknown       {}\n", verdict.reason);
   std::string counts;
   for (const checkers::AnomalyCount& entry : verdict.counts) {
-    counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count, entry.failure ? "" : " (allowed)");
+    counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count,
+                          entry.failure ? "" : " (allowed)");
   }
   text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
-  text += check_outcome.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
+  text +=
+      check_outcome.history ? reports::vacuity_text(verdict.vacuity) : tested_text(verdict.vacuity);
   text += fmt::format("  took          {:.3f} s\n", seconds);
-  for (const std::string& line : check_outcome.unmet) text += fmt::format("  not enough was tested: {}\n", line);
+  for (const std::string& line : check_outcome.unmet)
+    text += fmt::format("  not enough was tested: {}\n", line);
   if (!check_outcome.details.empty()) text += "\n" + check_outcome.details;
   return text;
 }
@@ -70,7 +83,8 @@ std::string_view to_string(Outcome outcome) {
 }
 
 std::string outcome_text(Outcome outcome, const checkers::Impact& impact) {
-  return verdict_text(to_string(outcome), impact) + (impact.any() ? ": " + impact_text(impact) : "");
+  return verdict_text(to_string(outcome), impact) +
+         (impact.any() ? ": " + impact_text(impact) : "");
 }
 
 void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome) {
@@ -79,16 +93,19 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
     counts.push_back(fmt::format("{} {}", each.name, each.count));
     check_outcome.extra["counts"][std::string(each.name)] = each.count;
   }
-  if (!counts.empty()) check_outcome.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
+  if (!counts.empty())
+    check_outcome.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
 
   for (const messaging::Latencies& latencies : report.latencies) {
     std::vector<std::string> quantiles;
     for (std::size_t i = 0; i < latencies.quantiles.size(); ++i) {
       const std::string quantile = fmt::format("p{}", messaging::latency_percents[i]);
       quantiles.push_back(fmt::format("{} {} ms", quantile, latencies.quantiles[i] / 1ms));
-      check_outcome.extra["latencies_ns"][std::string(latencies.name)][quantile] = latencies.quantiles[i].count();
+      check_outcome.extra["latencies_ns"][std::string(latencies.name)][quantile] =
+          latencies.quantiles[i].count();
     }
-    check_outcome.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name), fmt::join(quantiles, ", ")));
+    check_outcome.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name),
+                                             fmt::join(quantiles, ", ")));
   }
 
   check_outcome.extra["harm"] = report.verdict.impact;
@@ -105,9 +122,11 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   report.text = prose_of(path, check_outcome, seconds);
   report.dot = check_outcome.dot;
   report.impact = check_outcome.verdict.impact;
-  ordered_json json{{"file", path}, {"format", check_outcome.format}, {"checker", check_outcome.checker}};
+  ordered_json json{
+      {"file", path}, {"format", check_outcome.format}, {"checker", check_outcome.checker}};
   if (!check_outcome.guessed.empty()) json["guessed_from"] = check_outcome.guessed;
-  json.update(reports::verdict_json(check_outcome.verdict, check_outcome.history ? &*check_outcome.history : nullptr));
+  json.update(reports::verdict_json(check_outcome.verdict,
+                                    check_outcome.history ? &*check_outcome.history : nullptr));
   json["verdict"] = to_string(report.outcome);
   if (check_outcome.history) json["harm"] = report.impact;
   if (!check_outcome.unmet.empty()) json["unmet"] = check_outcome.unmet;
@@ -120,7 +139,8 @@ FileReport bad_input(const std::string& path, const std::string& problem) {
   FileReport report;
   report.outcome = Outcome::bad_input;
   report.text = problem + "\n";
-  report.json = reports::json_text(ordered_json{{"file", path}, {"verdict", "bad input"}, {"reason", problem}});
+  report.json = reports::json_text(
+      ordered_json{{"file", path}, {"verdict", "bad input"}, {"reason", problem}});
   return report;
 }
 
@@ -128,7 +148,8 @@ FileReport out_of_reach(const std::string& path, const std::string& reason) {
   FileReport report;
   report.outcome = Outcome::unknown;
   report.text = fmt::format("{}: unknown\n  unknown       {}\n", path, reason);
-  report.json = reports::json_text(ordered_json{{"file", path}, {"verdict", "unknown"}, {"reason", reason}});
+  report.json =
+      reports::json_text(ordered_json{{"file", path}, {"verdict", "unknown"}, {"reason", reason}});
   return report;
 }
 

@@ -17,11 +17,14 @@ namespace faultline::cli {
 struct CheckOutcome {
   std::string format;
   std::string checker;  // "log", "register, linearizable", "elle-list-append, strict-serializable"
-  std::string guessed;  // The reason why this checker was chosen, or empty if the user named the checker.
+  /// The reason why this checker was chosen, or empty if the user named the checker.
+  std::string guessed;
   checkers::Verdict verdict;
-  std::optional<checkers::LogHistory> history;  // The history is set only for a log. It provides the names of the clients.
+  /// The history is set only for a log. It provides the names of the clients.
+  std::optional<checkers::LogHistory> history;
   std::string details;  // The findings in prose, with their witnesses.
-  std::vector<std::string> said;  // Additional lines for the report's header, such as the algorithm and what was ruled out.
+  /// Additional lines for the report's header, such as the algorithm and what was ruled out.
+  std::vector<std::string> said;
   std::vector<std::string> unmet;
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;

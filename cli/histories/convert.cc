@@ -22,20 +22,23 @@ Result<Format> format_named(std::string_view option, const std::string& name) {
   std::vector<std::string_view> names;
   for (const Format format : formats::all_formats()) names.push_back(to_string(format));
   const std::string_view near = closest_word(name, names);
-  return Error(Errc::invalid_argument, fmt::format("{} {}: unknown; there are {}{}", option, name, fmt::join(names, ", "),
-                                                   near.empty() ? "" : fmt::format(". Did you mean {}?", near)));
+  return Error(Errc::invalid_argument,
+               fmt::format("{} {}: unknown; there are {}{}", option, name, fmt::join(names, ", "),
+                           near.empty() ? "" : fmt::format(". Did you mean {}?", near)));
 }
 
 Result<Workload> workload_of(const ConvertOptions& options, const HistoryInput& input) {
   if (options.about.empty()) {
-    const formats::Guess guess = TRY(input.guess_workload("give --about log, elle-list-append, elle-register, or a model"));
+    const formats::Guess guess =
+        TRY(input.guess_workload("give --about log, elle-list-append, elle-register, or a model"));
     return *guess.workload;
   }
   if (const auto workload = formats::parse_workload(options.about)) return *workload;
-  return Error(Errc::invalid_argument,
-               fmt::format("--about {}: unknown; there are log, elle-list-append, elle-register, and the models of check "
-                           "(model:log for a log without offsets of partitions)",
-                           options.about));
+  return Error(
+      Errc::invalid_argument,
+      fmt::format("--about {}: unknown; there are log, elle-list-append, elle-register, and the "
+                  "models of check (model:log for a log without offsets of partitions)",
+                  options.about));
 }
 
 Result<formats::LeftOut> write(const ConvertOptions& options) {
@@ -43,14 +46,17 @@ Result<formats::LeftOut> write(const ConvertOptions& options) {
   std::optional<Format> from;
   if (!options.from.empty()) from = TRY(format_named("--from", options.from));
   const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(options.files, from));
-  const formats::WriteOptions what{.workload = TRY(workload_of(options, *input)), .lossy = options.lossy};
+  const formats::WriteOptions what{.workload = TRY(workload_of(options, *input)),
+                                   .lossy = options.lossy};
 
   formats::LeftOut left_out;
   const auto convert_into = [&](std::ostream& stream) -> Result<> {
-    left_out = TRY(formats::convert(input->reader(), input->format(), to, what, [&](std::string_view text) { stream << text; }));
+    left_out = TRY(formats::convert(input->reader(), input->format(), to, what,
+                                    [&](std::string_view text) { stream << text; }));
     return {};
   };
-  TRY(options.output.empty() ? convert_into(std::cout) : harness::write_named_output(options.output, convert_into));
+  TRY(options.output.empty() ? convert_into(std::cout)
+                             : harness::write_named_output(options.output, convert_into));
   return left_out;
 }
 

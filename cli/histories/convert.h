@@ -12,8 +12,8 @@ struct ConvertOptions {
   /// "-" is stdin. Several files are the histories of the clients of one run.
   std::vector<std::string> files;
   std::string to;
-  std::string from;  // The input format. If empty, it is detected from the file.
-  std::string about;  // The workload. If empty, it is detected from the file.
+  std::string from;    // The input format. If empty, it is detected from the file.
+  std::string about;   // The workload. If empty, it is detected from the file.
   std::string output;  // The output file, or empty for stdout.
   bool lossy = false;
 };

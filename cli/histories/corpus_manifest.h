@@ -2,11 +2,14 @@
 // has a manifest, and any other collection may have one.
 //
 //     {"format": "faultline-corpus", "version": 1, "histories": [
-//       {"file": "log-lost-write.jsonl", "check": "log", "verdict": "invalid", "anomalies": ["lost-write"], "about": "..."}]}
+//       {"file": "log-lost-write.jsonl", "check": "log", "verdict": "invalid", "anomalies":
+//       ["lost-write"], "about": "..."}]}
 //
-// "check" is log, elle-list-append, elle-register or a name of --model (model:log for the model of that name).
-// "format", "consistency", "initial", "tolerate" and "promise" (lists) are optional, and mean what the options of these names do.
-// All of "anomalies" must be among those that make the history invalid.
+// "check" is log, elle-list-append, elle-register or a name of --model (model:log for the model of
+// that name).
+// "format", "consistency", "initial", "tolerate" and "promise" (lists) are optional, and mean what
+// the options of these names do. All of "anomalies" must be among those that make the history
+// invalid.
 #pragma once
 
 #include <string>
@@ -23,7 +26,8 @@ struct Expectation {
 };
 
 struct ManifestEntry {
-  FileTask task;  // The task from the manifest. The limits and requirements come from the command line.
+  /// The task from the manifest. The limits and requirements come from the command line.
+  FileTask task;
   Expectation expected;
 };
 

@@ -21,23 +21,29 @@ Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
 
 Error unsupported(const formats::TextInput& input, const formats::Guess& guess) {
   return input.error(
-      0, fmt::format("this {} the workload {} ({}), which is not supported; docs/checkers/histories.md lists those that are",
+      0, fmt::format("this {} the workload {} ({}), which is not supported; "
+                     "docs/checkers/histories.md lists those that are",
                      guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
 }
 
 std::uint64_t size_of(std::FILE* file) {
   struct stat status{};
-  return ::fstat(::fileno(file), &status) == 0 && status.st_size > 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
+  return ::fstat(::fileno(file), &status) == 0 && status.st_size > 0
+             ? static_cast<std::uint64_t>(status.st_size)
+             : 0;
 }
 
 // Returns the last complete lines of `file` after the byte offset `from`, or an empty string for a
 // pipe.
 std::string last_lines(std::FILE* file, std::uint64_t from) {
   const std::uint64_t size = size_of(file);
-  std::string text(std::min<std::uint64_t>(size - std::min(size, from), formats::sample_bytes), '\0');
-  const ssize_t count = ::pread(::fileno(file), text.data(), text.size(), static_cast<off_t>(size - text.size()));
+  std::string text(std::min<std::uint64_t>(size - std::min(size, from), formats::sample_bytes),
+                   '\0');
+  const ssize_t count =
+      ::pread(::fileno(file), text.data(), text.size(), static_cast<off_t>(size - text.size()));
   const std::size_t line_end = text.find('\n');
-  return count != std::ssize(text) || line_end == std::string::npos ? std::string() : text.substr(line_end + 1);
+  return count != std::ssize(text) || line_end == std::string::npos ? std::string()
+                                                                    : text.substr(line_end + 1);
 }
 
 }  // namespace
@@ -48,7 +54,8 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
   for (const std::string& path : paths) TRY(result->add(path));
 
   const formats::TextInput& first = *result->parts_.front().input;
-  result->name_ = first.name() + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1) : std::string());
+  result->name_ = first.name() + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1)
+                                                   : std::string());
   result->format_ = format ? *format : TRY(result->format_of(first));
 
   std::vector<formats::NamedReader> readers;
@@ -56,22 +63,26 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
     const formats::Format own = format ? *format : TRY(result->format_of(*part.input));
     if (own != result->format_) {
       return part.input->error(
-          0, fmt::format("this looks like the format {}, and {} like {}; files to be merged must have the same format", to_string(own),
-                         first.name(), to_string(result->format_)));
+          0, fmt::format("this looks like the format {}, and {} like {}; files to be merged must "
+                         "have the same format",
+                         to_string(own), first.name(), to_string(result->format_)));
     }
     readers.push_back({part.input->name(), make_reader(own, *part.input)});
   }
-  result->reader_ = readers.size() == 1 ? std::move(readers.front().reader) : make_merged_reader(std::move(readers));
+  result->reader_ = readers.size() == 1 ? std::move(readers.front().reader)
+                                        : make_merged_reader(std::move(readers));
   return result;
 }
 
 Result<> HistoryInput::add(const std::string& path) {
   const std::string name = path == "-" ? "stdin" : path;
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
-  if (file == nullptr) return Error(Errc::not_found, fmt::format("{}: {}", path, std::strerror(errno)));
+  if (file == nullptr)
+    return Error(Errc::not_found, fmt::format("{}: {}", path, std::strerror(errno)));
   Part part;
   part.file.reset(file);
-  part.input = std::make_unique<formats::TextInput>([file](std::span<char> span) { return read_chunk(file, span); }, name);
+  part.input = std::make_unique<formats::TextInput>(
+      [file](std::span<char> span) { return read_chunk(file, span); }, name);
   TRY(formats::load_sample(*part.input));
   if (part.input->window().empty()) return Error(Errc::malformed, name + ": the file is empty");
   size_ += size_of(file);
@@ -85,7 +96,10 @@ Result<formats::Format> HistoryInput::format_of(const formats::TextInput& input)
   for (const formats::Format format : formats::all_formats())
     names += fmt::format("{}{}", names.empty() ? "" : ", ", to_string(format));
   return input.error(
-      0, fmt::format("this looks like none of the known formats; if it is one of them, say which: --format {}", names));
+      0,
+      fmt::format(
+          "this looks like none of the known formats; if it is one of them, say which: --format {}",
+          names));
 }
 
 std::uint64_t HistoryInput::bytes_read() const {
@@ -98,7 +112,8 @@ std::uint64_t HistoryInput::bytes_read() const {
 formats::Guess HistoryInput::guess_of(const Part& part) const {
   const std::string_view first = part.input->window();
   if (part.input->complete()) return formats::guess_workload(format_, first, true);
-  const std::string sample = std::string(first.substr(0, first.rfind('\n') + 1)) + last_lines(part.file.get(), first.size());
+  const std::string sample = std::string(first.substr(0, first.rfind('\n') + 1)) +
+                             last_lines(part.file.get(), first.size());
   return formats::guess_workload(format_, sample, true);
 }
 
@@ -121,8 +136,9 @@ Result<formats::Guess> HistoryInput::guess_workload(std::string_view remedy) con
   }
   if (last.workload) return last;
   if (!last.unsupported.empty()) return unsupported(*parts_.front().input, last);
-  return parts_.front().input->error(0,
-                                     fmt::format("the kind of history cannot be detected from the file ({}); {}", last.reason, remedy));
+  return parts_.front().input->error(
+      0, fmt::format("the kind of history cannot be detected from the file ({}); {}", last.reason,
+                     remedy));
 }
 
 }  // namespace faultline::cli

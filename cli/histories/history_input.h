@@ -21,7 +21,8 @@ class HistoryInput {
   ///
   /// Errors: not_found; malformed if a file is empty or has no known format, or if the files have
   /// different formats.
-  static Result<std::unique_ptr<HistoryInput>> open(std::span<const std::string> paths, std::optional<formats::Format> format);
+  static Result<std::unique_ptr<HistoryInput>> open(std::span<const std::string> paths,
+                                                    std::optional<formats::Format> format);
 
   /// Returns a name such as "history.jsonl", "stdin" or "a.jsonl and 2 more".
   const std::string& name() const { return name_; }

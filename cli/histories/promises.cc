@@ -10,17 +10,21 @@
 namespace faultline::cli {
 namespace {
 
-Error expected(std::string_view what) { return Error(Errc::invalid_argument, fmt::format("expected {}", what)); }
+Error expected(std::string_view what) {
+  return Error(Errc::invalid_argument, fmt::format("expected {}", what));
+}
 
 Result<std::int64_t> number_of(std::string_view text) {
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size() || number < 0) return expected("a number");
+  if (text.empty() || error != std::errc{} || end != text.data() + text.size() || number < 0)
+    return expected("a number");
   return number;
 }
 
 Result<Duration> milliseconds_of(std::int64_t number, std::int64_t unit_ms = 1) {
-  const std::int64_t most = std::numeric_limits<std::int64_t>::max() / 4 / 1'000'000;  // The time must fit in 64 bits as nanoseconds, with room left for additions.
+  // The time must fit in 64 bits as nanoseconds, with room left for additions.
+  const std::int64_t most = std::numeric_limits<std::int64_t>::max() / 4 / 1'000'000;
   if (number > most / unit_ms) return expected("a shorter time");
   return Duration(1ms) * (number * unit_ms);
 }
@@ -41,7 +45,8 @@ Result<Duration> time_of(std::string_view text) {
 Result<> set_retention(std::string_view text, checkers::RetentionPolicy& policy) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
-  const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+  const std::string_view value =
+      equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
 
   if (name == "log-start") {
     policy.log_start = TRY(number_of(value));
@@ -59,8 +64,8 @@ Result<> set_retention(std::string_view text, checkers::RetentionPolicy& policy)
     policy.delete_retention = TRY(milliseconds_of(TRY(number_of(value))));
   } else {
     return expected(
-        "log-start=N, deleted-below=N, retention.ms=N, retention.bytes=N, cleanup.policy=compact, min.compaction.lag.ms=N or "
-        "delete.retention.ms=N");
+        "log-start=N, deleted-below=N, retention.ms=N, retention.bytes=N, cleanup.policy=compact, "
+        "min.compaction.lag.ms=N or delete.retention.ms=N");
   }
   return {};
 }
@@ -76,13 +81,16 @@ Result<> add_retention(std::string_view text, GivenPromises& promises) {
   }
 
   const bool deletes = policy.deleted_below > 0 || policy.retention || policy.retention_bytes;
-  const bool compacts = policy.min_compaction_lag > Duration::zero() || policy.delete_retention > Duration::zero();
+  const bool compacts =
+      policy.min_compaction_lag > Duration::zero() || policy.delete_retention > Duration::zero();
   if (partition.empty()) return expected("a partition, such as retention=t-0,log-start=5");
   if (policy.log_start == 0 && (deletes || !policy.compact))
     return expected("log-start=N: without it nothing may have been deleted");
-  if (compacts && !policy.compact) return expected("cleanup.policy=compact beside a setting of compaction");
+  if (compacts && !policy.compact)
+    return expected("cleanup.policy=compact beside a setting of compaction");
   const auto same = [&](const auto& other) { return other.first == partition; };
-  if (std::ranges::any_of(promises.retention, same)) return expected("one retention for each partition");
+  if (std::ranges::any_of(promises.retention, same))
+    return expected("one retention for each partition");
 
   promises.retention.emplace_back(partition, policy);
   return {};
@@ -93,7 +101,8 @@ bool needs_times(const GivenPromises& promises) {
   if (all.recency_bound || all.write_bound || all.produce_p99 || all.ownership_bound) return true;
   return std::ranges::any_of(promises.retention, [](const auto& named) {
     const checkers::RetentionPolicy& policy = named.second;
-    return policy.retention || policy.min_compaction_lag > Duration::zero() || policy.delete_retention > Duration::zero();
+    return policy.retention || policy.min_compaction_lag > Duration::zero() ||
+           policy.delete_retention > Duration::zero();
   });
 }
 
@@ -102,7 +111,8 @@ bool needs_times(const GivenPromises& promises) {
 Result<> add_promise(std::string_view text, GivenPromises& promises) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
-  const std::string_view value = equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
+  const std::string_view value =
+      equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
 
   if (text == "key-order") {
     promises.of_all.key_order = true;
@@ -133,34 +143,43 @@ Result<> add_promise(std::string_view text, GivenPromises& promises) {
     TRY(add_retention(value, promises));
   } else {
     return expected(
-        "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, exactly-once=GROUP, "
-        "at-least-once=GROUP, member-epochs=GROUP, rewind-on-abort, no-loss or retention=PARTITION,SETTING,...");
+        "key-order, linearizable, recency=TIME, writes=TIME, produce-p99=TIME, ownership=TIME, "
+        "exactly-once=GROUP, at-least-once=GROUP, member-epochs=GROUP, rewind-on-abort, no-loss or "
+        "retention=PARTITION,SETTING,...");
   }
 
   promises.texts.emplace_back(text);
   return {};
 }
 
-Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises) {
-  const bool has_times = std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
-    return operation.invoked != Time{} || operation.completed != Time{};
-  });
+Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history,
+                                           const GivenPromises& promises) {
+  const bool has_times =
+      std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
+        return operation.invoked != Time{} || operation.completed != Time{};
+      });
   if (!has_times && needs_times(promises))
     return Error(Errc::invalid_argument, "with a time cannot be checked: the history has no times");
 
   checkers::LogPromises result = promises.of_all;
   const auto find_group = [&](std::string_view promise, const std::string& group) -> Result<> {
-    if (std::find(history.groups.begin() + 1, history.groups.end(), group) != history.groups.end()) return {};
-    return Error(Errc::invalid_argument, fmt::format("{}={}: the history has no group of that name", promise, group));
+    if (std::find(history.groups.begin() + 1, history.groups.end(), group) != history.groups.end())
+      return {};
+    return Error(Errc::invalid_argument,
+                 fmt::format("{}={}: the history has no group of that name", promise, group));
   };
-  for (const std::string& group : result.exactly_once_groups) TRY(find_group("exactly-once", group));
-  for (const std::string& group : result.at_least_once_groups) TRY(find_group("at-least-once", group));
-  for (const std::string& group : result.member_epoch_groups) TRY(find_group("member-epochs", group));
+  for (const std::string& group : result.exactly_once_groups)
+    TRY(find_group("exactly-once", group));
+  for (const std::string& group : result.at_least_once_groups)
+    TRY(find_group("at-least-once", group));
+  for (const std::string& group : result.member_epoch_groups)
+    TRY(find_group("member-epochs", group));
 
   for (const auto& [name, policy] : promises.retention) {
     const auto partition = history.find_partition(name);
     if (!partition)
-      return Error(Errc::invalid_argument, fmt::format("retention={}: the history has no partition of that name", name));
+      return Error(Errc::invalid_argument,
+                   fmt::format("retention={}: the history has no partition of that name", name));
     result.retention.push_back(policy);
     result.retention.back().partition = *partition;
     // Compaction leaves holes that no append has to fill.

@@ -20,13 +20,16 @@ struct GivenPromises {
   std::vector<std::string> texts;  // The original texts, which the report shows.
   /// the promises that name no partition
   checkers::LogPromises of_all = checkers::LogPromises::idempotent();
-  std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;  // Pairs of a partition name and its retention policy.
+  /// Pairs of a partition name and its retention policy.
+  std::vector<std::pair<std::string, checkers::RetentionPolicy>> retention;
 };
 
-/// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME", "ownership=TIME", "exactly-once=GROUP",
-/// "at-least-once=GROUP", "member-epochs=GROUP", "rewind-on-abort",
-/// "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N"
-/// or "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N", whose settings are Kafka's.
+/// Adds "key-order", "linearizable", "recency=TIME", "writes=TIME", "produce-p99=TIME",
+/// "ownership=TIME", "exactly-once=GROUP", "at-least-once=GROUP", "member-epochs=GROUP",
+/// "rewind-on-abort",
+/// "retention=PARTITION,log-start=N,deleted-below=N,retention.ms=N,retention.bytes=N" or
+/// "retention=PARTITION,cleanup.policy=compact,min.compaction.lag.ms=N,delete.retention.ms=N",
+/// whose settings are Kafka's.
 ///
 /// Errors: invalid_argument, with what was expected.
 Result<> add_promise(std::string_view text, GivenPromises& promises);
@@ -34,6 +37,7 @@ Result<> add_promise(std::string_view text, GivenPromises& promises);
 /// Returns the promises in the form that the checker needs for `history`.
 ///
 /// Errors: invalid_argument for a partition, a group or times that `history` does not have.
-Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history, const GivenPromises& promises);
+Result<checkers::LogPromises> promises_for(const checkers::LogHistory& history,
+                                           const GivenPromises& promises);
 
 }  // namespace faultline::cli

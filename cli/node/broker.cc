@@ -27,10 +27,12 @@ std::string machine_name() {
 
 Result<BrokerConfig> configure(const BrokerOptions& options) {
   BrokerConfig config;
-  if (!options.config.empty()) TRY(read_properties(config, options.config, TRY(read_file(options.config))));
+  if (!options.config.empty())
+    TRY(read_properties(config, options.config, TRY(read_file(options.config))));
   for (const std::string& setting : options.settings) {
     const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos) return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
+    if (equals == std::string::npos)
+      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
     TRY(set_property(config, setting.substr(0, equals), setting.substr(equals + 1)));
   }
 
@@ -54,18 +56,22 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
 
 void print_limits(const BrokerConfig& config) {
   const MemoryBudget memory = memory_budget(config);
-  fmt::print("limits: {} connections, {} partitions, {} MiB of memory ({} MiB of it for traffic)\n", config.max_connections,
-             config.max_partitions_per_broker, (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
+  fmt::print("limits: {} connections, {} partitions, {} MiB of memory ({} MiB of it for traffic)\n",
+             config.max_connections, config.max_partitions_per_broker,
+             (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
 }
 
 Result<> serve(RealWorld& world, Env& env, const BrokerConfig& config, Event& stop) {
   BrokerWatch watch;
-  watch.read_key = [&] { return read_key_file(key_file_in(std::string(data_directories(config).front()))); };
+  watch.read_key = [&] {
+    return read_key_file(key_file_in(std::string(data_directories(config).front())));
+  };
   watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
     const bool serves = config.has_broker_role();
-    fmt::print("faultline {} {} ready on {} (cluster {}, {})\n", serves ? "broker" : "controller", broker.node_id(),
-               to_string(serves ? server.local() : *config.controller_listen_endpoint()), broker.cluster_id(),
-               world.backend_name());
+    fmt::print("faultline {} {} ready on {} (cluster {}, {})\n", serves ? "broker" : "controller",
+               broker.node_id(),
+               to_string(serves ? server.local() : *config.controller_listen_endpoint()),
+               broker.cluster_id(), world.backend_name());
     print_limits(config);
     std::fflush(stdout);
     notify_ready();
@@ -91,9 +97,11 @@ ExitCode broker(const BrokerOptions& options) {
 
   if (!config->keys_without_effect.empty()) {
     print_message("broker", options.log_format, TraceLevel::warning,
-                  fmt::format("these settings have no effect here: {}", fmt::join(config->keys_without_effect, ", ")));
+                  fmt::format("these settings have no effect here: {}",
+                              fmt::join(config->keys_without_effect, ", ")));
   }
-  ENSURE(::getentropy(config->producer_id_secret.bytes.data(), config->producer_id_secret.bytes.size()) == 0);
+  ENSURE(::getentropy(config->producer_id_secret.bytes.data(),
+                      config->producer_id_secret.bytes.size()) == 0);
   fit_to_descriptors(*config, allow_open_files());
   const RealOptions real{.backend = *backend,
                          .data_directory = data_directories(*config).front(),
@@ -102,10 +110,12 @@ ExitCode broker(const BrokerOptions& options) {
                          .sync_delay = Duration(options.sync_delay_ns),
                          .trace_lines_per_second = config->max_log_lines_per_second,
                          .trace_format = *log_format};
-  const Result<> ended =
-      run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) { return serve(world, env, *config, stop); });
+  const Result<> ended = run_until_signal(real, [&](RealWorld& world, Env& env, Event& stop) {
+    return serve(world, env, *config, stop);
+  });
   if (ended) return ExitCode::ok;
-  if (ended.error() == Errc::locked) return usage_error("another process uses the data directory " + config->log_dirs);
+  if (ended.error() == Errc::locked)
+    return usage_error("another process uses the data directory " + config->log_dirs);
   print_message("broker", options.log_format, TraceLevel::error, to_string(ended.error()));
   return ended.error() == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }

@@ -15,6 +15,7 @@ namespace faultline::cli {
 Result<std::string> absolute_paths(const std::string& list);
 
 /// Opens the disks of all `paths` except the first, which is the disk of `world`.
-std::vector<FurtherDisk> open_further_disks(RealWorld& world, const std::vector<std::string>& paths);
+std::vector<FurtherDisk> open_further_disks(RealWorld& world,
+                                            const std::vector<std::string>& paths);
 
 }  // namespace faultline::cli

@@ -27,7 +27,8 @@ Result<Uuid> directory_id_of(const FormatOptions& options, const raft::VoterSet&
   const Result<Uuid> id = parse_uuid(options.directory_id);
   if (!id) return Error(Errc::invalid_argument, "--directory-id: " + id.error().detail);
   if (voter != nullptr && voter->key != replica_key(options.node_id, *id))
-    return Error(Errc::invalid_argument, "--directory-id: the list of voters has a different id for this node");
+    return Error(Errc::invalid_argument,
+                 "--directory-id: the list of voters has a different id for this node");
   return *id;
 }
 
@@ -38,9 +39,11 @@ Result<StorageFormat> parse(const FormatOptions& options) {
   if (!options.initial_voters.empty()) storage.voters = TRY(parse_voters(options.initial_voters));
   storage.directory_id = TRY(directory_id_of(options, storage.voters));
   // A node that is not an initial voter learns the voters from the quorum.
-  if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr) storage.voters = raft::VoterSet();
+  if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr)
+    storage.voters = raft::VoterSet();
   if (options.standalone)
-    storage.voters = raft::VoterSet({{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
+    storage.voters = raft::VoterSet(
+        {{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
   return storage;
 }
 
@@ -58,8 +61,10 @@ Result<int> format_further(const std::vector<std::string_view>& paths, StorageFo
     storage.directory_id = sample_uuid();
     const Result<> done = format_directory(std::string(paths[i]), storage);
     if (!done && done.error() == Errc::already_exists) continue;
-    if (!done) return Error(done.error().code, fmt::format("{}: {}", paths[i], to_string(done.error())));
-    fmt::print("{} is for logs of node {}: directory {}\n", paths[i], storage.node_id, to_string(storage.directory_id));
+    if (!done)
+      return Error(done.error().code, fmt::format("{}: {}", paths[i], to_string(done.error())));
+    fmt::print("{} is for logs of node {}: directory {}\n", paths[i], storage.node_id,
+               to_string(storage.directory_id));
     ++count;
   }
   return count;
@@ -79,11 +84,13 @@ Uuid sample_uuid() {
   return Uuid::of(high, low);
 }
 
-Result<> format_directory(const std::string& path, StorageFormat format, const std::vector<std::string>& first_users) {
-  const std::unique_ptr<RealWorld> world =
-      TRY(RealWorld::open({.data_directory = path, .trace_level = TraceLevel::error, .trace_file = {}}));
+Result<> format_directory(const std::string& path, StorageFormat format,
+                          const std::vector<std::string>& first_users) {
+  const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(
+      {.data_directory = path, .trace_level = TraceLevel::error, .trace_file = {}}));
   const auto write = [&](Env& env) -> Result<> {
-    for (const std::string& user : first_users) format.first_users.push_back(TRY(parse_first_user(user, env.secrets)));
+    for (const std::string& user : first_users)
+      format.first_users.push_back(TRY(parse_first_user(user, env.secrets)));
     // The lock prevents changes to a directory that a running broker uses.
     const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
     return format_storage(env, format, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
@@ -95,49 +102,59 @@ Result<> format_directory(const std::string& path, StorageFormat format, const s
 
 ExitCode format(const FormatOptions& options) {
   const auto fail = [](const Error& error, ExitCode code) {
-    fmt::print(stderr, "faultline format: {}\n", error.detail.empty() ? to_string(error) : error.detail);
+    fmt::print(stderr, "faultline format: {}\n",
+               error.detail.empty() ? to_string(error) : error.detail);
     return code;
   };
 
   const Result<StorageFormat> storage = parse(options);
   if (!storage) return fail(storage.error(), ExitCode::usage);
   const std::vector<std::string_view> paths = list_items(options.data);
-  if (paths.empty()) return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
+  if (paths.empty())
+    return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
 
   // An initial voter would start without topics, or without its votes. If it were alone, it would
   // then delete the logs in the other directories.
-  if (!storage->voters.empty() && !is_formatted(first) && std::ranges::any_of(paths, is_formatted)) {
+  if (!storage->voters.empty() && !is_formatted(first) &&
+      std::ranges::any_of(paths, is_formatted)) {
     return fail(Error(Errc::invalid_argument,
-                      "the first data directory is empty, but another one is formatted: mount or restore the first. If it is "
-                      "lost, leave out --initial-voters and --standalone to join the other nodes, or empty all directories"),
+                      "the first data directory is empty, but another one is formatted: mount or "
+                      "restore the first. If it is lost, leave out --initial-voters and "
+                      "--standalone to join the other nodes, or empty all directories"),
                 ExitCode::usage);
   }
 
   const std::string own_key_file = key_file_in(first);
-  Result<ClusterKey> key = read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
+  Result<ClusterKey> key =
+      read_key_file(options.key_file.empty() ? own_key_file : options.key_file);
   const bool makes_key = options.key_file.empty() && !key && key.error() == Errc::not_found;
   if (makes_key) key = sample_key();
   if (!key) return fail(key.error(), ExitCode::usage);
 
   const Result<> formatted = format_directory(first, *storage, options.first_users);
-  if (!formatted && formatted.error() == Errc::already_exists) {  // In this case, a disk is being added or replaced.
+  // In this case, a disk is being added or replaced.
+  if (!formatted && formatted.error() == Errc::already_exists) {
     const Result<int> added = format_further(paths, *storage);
     if (!added) return fail(added.error(), ExitCode::failed);
     return *added > 0 ? ExitCode::ok : fail(formatted.error(), ExitCode::failed);
   }
   if (!formatted)
-    return fail(formatted.error(), formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
-  if (const Result<> written = write_key_file(own_key_file, *key); !written) return fail(written.error(), ExitCode::failed);
+    return fail(formatted.error(),
+                formatted.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed);
+  if (const Result<> written = write_key_file(own_key_file, *key); !written)
+    return fail(written.error(), ExitCode::failed);
 
-  fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id, storage->cluster_id,
-             to_string(storage->directory_id), storage->voters.empty() ? "an observer" : "a voter");
+  fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id,
+             storage->cluster_id, to_string(storage->directory_id),
+             storage->voters.empty() ? "an observer" : "a voter");
   if (!options.first_users.empty() && storage->voters.empty())
     fmt::print("--add-scram has no effect on an observer: a cluster of one needs --standalone.\n");
   if (makes_key && !options.standalone) {
     fmt::print(
         "{} is a new cluster key: give it to every other node with `format --key FILE`.\n"
-        "If another node of this cluster was formatted before, this one needs its key: `key install FILE --data {}`.\n",
+        "If another node of this cluster was formatted before, this one needs its key: `key "
+        "install FILE --data {}`.\n",
         own_key_file, first);
   }
 

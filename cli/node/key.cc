@@ -32,21 +32,27 @@ ExitCode change_key(const KeyOptions& options, bool uses_it) {
   if (!next || !key) return key_failure((next ? key : next).error().detail, ExitCode::usage);
   if (!key->accepts(next->secret)) {
     if (uses_it)
-      return key_failure("the node does not accept this key yet; run `key accept` on all nodes first", ExitCode::failed);
+      return key_failure(
+          "the node does not accept this key yet; run `key accept` on all nodes first",
+          ExitCode::failed);
     if (key->also_accepted)
-      return key_failure("the node accepts two other keys; end that change with `key install` first", ExitCode::failed);
+      return key_failure(
+          "the node accepts two other keys; end that change with `key install` first",
+          ExitCode::failed);
     key->also_accepted = next->secret;
   }
   if (uses_it && key->secret != next->secret) std::swap(key->secret, *key->also_accepted);
-  return write_node_key(options.data, *key,
-                        uses_it ? "uses the key; when all nodes do, `key install` makes them forget the old one"
-                                : "accepts the key; when all nodes do, go on with `key use`");
+  return write_node_key(
+      options.data, *key,
+      uses_it ? "uses the key; when all nodes do, `key install` makes them forget the old one"
+              : "accepts the key; when all nodes do, go on with `key use`");
 }
 
 }  // namespace
 
 ExitCode create_key(const KeyOptions& options) {
-  if (std::filesystem::exists(options.file)) return key_failure(options.file + " exists already", ExitCode::failed);
+  if (std::filesystem::exists(options.file))
+    return key_failure(options.file + " exists already", ExitCode::failed);
   const Result<> written = write_key_file(options.file, sample_key());
   if (!written) return key_failure(written.error().detail, ExitCode::failed);
   fmt::print("{} is a new cluster key\n", options.file);
@@ -59,7 +65,8 @@ ExitCode install_key(const KeyOptions& options) {
   key->required = !options.optional;
   return write_node_key(options.data, *key,
                         fmt::format("has the key; from its next start on, it {}",
-                                    key->required ? "requires it of other nodes" : "still accepts nodes without one"));
+                                    key->required ? "requires it of other nodes"
+                                                  : "still accepts nodes without one"));
 }
 
 ExitCode accept_key(const KeyOptions& options) { return change_key(options, false); }

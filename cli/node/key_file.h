@@ -1,5 +1,5 @@
-// Files with a cluster's key. Only their owner can read them. Each data directory has one, and any of them can be given to
-// another node.
+// Files with a cluster's key. Only their owner can read them. Each data directory has one, and any
+// of them can be given to another node.
 //
 //   secret=HEX      256 random bits
 //   required=true   or false: see ClusterKey

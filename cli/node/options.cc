@@ -21,84 +21,114 @@ CLI::Option* add_data(CLI::App& sub, std::string& data, const char* what) {
 }
 
 void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
-  add_data(*sub, options.data, "Its data directories, instead of log.dirs; created if they do not exist");
-  sub->add_option("--listen", options.listen,
-                  "Where to accept connections (default localhost:9092); port 0 lets the system choose")
+  CLI::App* sub = app.add_subcommand(
+      "broker", "Run a broker on real sockets and files, until SIGTERM or SIGINT");
+  add_data(*sub, options.data,
+           "Its data directories, instead of log.dirs; created if they do not exist");
+  sub->add_option(
+         "--listen", options.listen,
+         "Where to accept connections (default localhost:9092); port 0 lets the system choose")
       ->type_name("HOST:PORT");
-  sub->add_option("--config", options.config, "A properties file with Kafka's keys")->type_name("FILE");
+  sub->add_option("--config", options.config, "A properties file with Kafka's keys")
+      ->type_name("FILE");
   add_set_option(*sub, options.settings, "Set one key, on top of the file");
 
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
-  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
+  sub->add_option("--log-level", options.log_level,
+                  "What goes to stderr: debug, info, notice, warning or error")
       ->capture_default_str();
-  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")->capture_default_str();
-  sub->add_option("--sync-delay", options.sync_delay_ns, "For measurements: makes every sync take this much longer (2ms)")
+  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")
+      ->capture_default_str();
+  sub->add_option("--sync-delay", options.sync_delay_ns,
+                  "For measurements: makes every sync take this much longer (2ms)")
       ->envname("FAULTLINE_SYNC_DELAY")
       ->transform(as_nanoseconds())
       ->type_name("TIME");
 
   sub->footer(
-      "Prints a line when it is ready. By default it is a single-node cluster; docs/broker/operating.md has the settings of "
-      "larger "
+      "Prints a line when it is ready. By default it is a single-node cluster; "
+      "docs/broker/operating.md has the settings of larger "
       "ones.\n"
-      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
+      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its "
+      "disk failed or internal error.");
   sub->callback([&] { command = [&] { return broker(options); }; });
 }
 
 void add_format(CLI::App& app, FormatOptions& options, Command& command) {
-  CLI::App* sub =
-      app.add_subcommand("format", "Give a data directory its identity, before a broker of a cluster first starts on it");
-  add_data(*sub, options.data, "The data directories, the metadata directory first; those that are formatted stay as they are")
+  CLI::App* sub = app.add_subcommand(
+      "format",
+      "Give a data directory its identity, before a broker of a cluster first starts on it");
+  add_data(*sub, options.data,
+           "The data directories, the metadata directory first; those that are formatted stay as "
+           "they are")
       ->required();
-  sub->add_option("--node-id", options.node_id, "The node.id of the broker")->required()->check(CLI::NonNegativeNumber);
-  sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")->required();
-  sub->add_option("--directory-id", options.directory_id, "Default: the id in --initial-voters, or a new one");
+  sub->add_option("--node-id", options.node_id, "The node.id of the broker")
+      ->required()
+      ->check(CLI::NonNegativeNumber);
+  sub->add_option("--cluster-id", options.cluster_id, "The cluster.id of all its nodes")
+      ->required();
+  sub->add_option("--directory-id", options.directory_id,
+                  "Default: the id in --initial-voters, or a new one");
 
   sub->add_option("--initial-voters", options.initial_voters,
-                  "The quorum's first voters, the same list on each of them; without it the node joins as an observer")
+                  "The quorum's first voters, the same list on each of them; without it the node "
+                  "joins as an observer")
       ->type_name("ID@HOST:PORT:DIRECTORY-ID,...");
-  sub->add_option("--key", options.key_file,
-                  "The cluster.key of a node that was formatted before; the first node makes a new one")
+  sub->add_option(
+         "--key", options.key_file,
+         "The cluster.key of a node that was formatted before; the first node makes a new one")
       ->type_name("FILE");
-  sub->add_flag("--standalone", options.standalone, "The node is a cluster of one")->excludes("--initial-voters");
+  sub->add_flag("--standalone", options.standalone, "The node is a cluster of one")
+      ->excludes("--initial-voters");
   sub->add_option("--add-scram", options.first_users,
                   "An initial user of the cluster; give the same on each initial voter")
       ->type_name("SCRAM-SHA-256=[name=NAME,password=PASSWORD]")
       ->allow_extra_args(false);
 
-  sub->footer("Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal error.");
+  sub->footer(
+      "Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal "
+      "error.");
   sub->callback([&] { command = [&] { return format(options); }; });
 }
 
 void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("salvage", "List the damage in a stopped broker's logs; give up what no replica has");
-  add_data(*sub, options.data, "All data directories of the broker, the metadata directory first")->required();
-  sub->add_option("--give-up", options.give_up,
-                  "Replace the damaged batches of these logs by empty ones; default: only list them")
+  CLI::App* sub = app.add_subcommand(
+      "salvage", "List the damage in a stopped broker's logs; give up what no replica has");
+  add_data(*sub, options.data, "All data directories of the broker, the metadata directory first")
+      ->required();
+  sub->add_option(
+         "--give-up", options.give_up,
+         "Replace the damaged batches of these logs by empty ones; default: only list them")
       ->type_name("LOG");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   sub->footer(
-      "A broker repairs a log by itself if another replica has the records. Guide: docs/broker/fault-model.md\n"
-      "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 the disk failed.");
+      "A broker repairs a log by itself if another replica has the records. Guide: "
+      "docs/broker/fault-model.md\n"
+      "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 "
+      "the disk failed.");
   sub->callback([&] { command = [&] { return salvage(options); }; });
 }
 
 void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("recover", "Make a stopped server the only voter, when the majority is lost permanently");
-  sub->add_option("--data", options.data, "The data directory of a ZooKeeper server, or a broker's with the metadata")
+  CLI::App* sub = app.add_subcommand(
+      "recover", "Make a stopped server the only voter, when the majority is lost permanently");
+  sub->add_option("--data", options.data,
+                  "The data directory of a ZooKeeper server, or a broker's with the metadata")
       ->type_name("DIR")
       ->required();
-  sub->add_flag("--yes,-y", options.yes, "Do not ask; without a terminal, nothing is changed unless this is given");
+  sub->add_flag("--yes,-y", options.yes,
+                "Do not ask; without a terminal, nothing is changed unless this is given");
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
   sub->footer(
       "It says what may be lost, and asks. Guide: docs/broker/histories.md\n"
-      "Exit status: 0 recovered, 1 not confirmed, 2 bad usage, 5 the disk failed or the log is damaged.");
+      "Exit status: 0 recovered, 1 not confirmed, 2 bad usage, 5 the disk failed or the log is "
+      "damaged.");
   sub->callback([&] { command = [&] { return recover(options); }; });
 }
 
 void add_key(CLI::App& app, KeyOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("key", "Create the key with which nodes authenticate each other, or give it to a node");
+  CLI::App* sub = app.add_subcommand(
+      "key", "Create the key with which nodes authenticate each other, or give it to a node");
   sub->require_subcommand(1);
 
   CLI::App* create = sub->add_subcommand("create", "Write a new key into a file");
@@ -107,9 +137,13 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
 
   const auto add = [&](const char* name, const char* what, ExitCode (*run)(const KeyOptions&)) {
     CLI::App* verb = sub->add_subcommand(name, what);
-    verb->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")->required();
-    verb->add_option("--data", options.data, "The data directory")->required()->check(CLI::ExistingDirectory);
-    verb->callback([&options, &command, run] { command = [&options, run] { return run(options); }; });
+    verb->add_option("FILE", options.file, "From `key create`, or the cluster.key of another node")
+        ->required();
+    verb->add_option("--data", options.data, "The data directory")
+        ->required()
+        ->check(CLI::ExistingDirectory);
+    verb->callback(
+        [&options, &command, run] { command = [&options, run] { return run(options); }; });
     return verb;
   };
   add("accept", "Let a node accept a new key beside its own", accept_key);
@@ -119,11 +153,11 @@ void add_key(CLI::App& app, KeyOptions& options, Command& command) {
 
   sub->footer(
       "All nodes of a cluster need the same key. `format` and `cluster up` make it.\n"
-      "To replace it without a restart, run `accept` on all nodes, then `use` on all, then `install` on all. A running node "
-      "reads "
+      "To replace it without a restart, run `accept` on all nodes, then `use` on all, then "
+      "`install` on all. A running node reads "
       "its key every second, so wait two seconds between the rounds.\n"
-      "A running cluster without one needs two rounds of `install` and restart, node by node: first with --optional, then "
-      "without.\n"
+      "A running cluster without one needs two rounds of `install` and restart, node by node: "
+      "first with --optional, then without.\n"
       "Exit status: 0 done, 1 a file could not be written, 2 bad usage, 5 internal error.");
 }
 

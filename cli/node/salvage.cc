@@ -23,33 +23,41 @@ using DamageReports = std::vector<LogDamageReport>;
 
 /// If a log's directory is missing, its name is unknown, so the topic id is used instead.
 std::string log_name(const LogDamageReport& log) {
-  return log.name.empty() ? fmt::format("id:{}-{}", to_string(log.id.topic_id), log.id.partition) : log.name;
+  return log.name.empty() ? fmt::format("id:{}-{}", to_string(log.id.topic_id), log.id.partition)
+                          : log.name;
 }
 
 std::string_view consequence_of(const LogDamageReport& log) {
   if (log.name.empty()) return "The directory is gone. The partition begins again at offset 0.";
   if (log.lost.empty()) return "No record is given up.";
   if (log.name.starts_with(std::string(metadata::offsets_topic) + "-")) {
-    return "These records are offsets and members of groups. Unless a later record has replaced one, its group goes back to the\n"
+    return "These records are offsets and members of groups. Unless a later record has replaced "
+           "one, its group goes back to the\n"
            "  offset that it had committed before, and reads records again.";
   }
   if (log.name.starts_with(std::string(metadata::transactions_topic) + "-")) {
-    return "These records are states of transactions. Unless a later record has replaced one, its transaction may stay open:\n"
+    return "These records are states of transactions. Unless a later record has replaced one, its "
+           "transaction may stay open:\n"
            "  see `faultline transaction --help`.";
   }
-  return "Consumers will skip these offsets. If the marker of a transaction is among them, see `faultline transaction --help`.";
+  return "Consumers will skip these offsets. If the marker of a transaction is among them, see "
+         "`faultline transaction --help`.";
 }
 
 void print_damage(const LogDamageReport& log) {
   fmt::print("{}\n", log_name(log));
   for (const LogDamageReport::Offsets& lost : log.lost) {
     const std::int64_t count = lost.end - lost.begin;
-    const std::string offsets =
-        count == 1 ? fmt::format("offset {}", lost.begin) : fmt::format("offsets {} to {}", lost.begin, lost.end - 1);
+    const std::string offsets = count == 1
+                                    ? fmt::format("offset {}", lost.begin)
+                                    : fmt::format("offsets {} to {}", lost.begin, lost.end - 1);
     fmt::print("  {}: at most {} record{}{}{}\n", offsets, count, count == 1 ? "" : "s",
-               lost.file.empty() ? "" : " in " + lost.file, lost.ends_log ? ", at the end of the log" : "");
+               lost.file.empty() ? "" : " in " + lost.file,
+               lost.ends_log ? ", at the end of the log" : "");
   }
-  if (log.lost_checkpoint) fmt::print("  the checkpoint: records that were deleted from the first segment may come back\n");
+  if (log.lost_checkpoint)
+    fmt::print(
+        "  the checkpoint: records that were deleted from the first segment may come back\n");
   fmt::print("  {}\n", consequence_of(log));
 }
 
@@ -59,7 +67,9 @@ void print_damage_as_json(const DamageReports& logs, bool given_up) {
     nlohmann::json lost = nlohmann::json::array();
     for (const LogDamageReport::Offsets& offsets : log.lost)
       lost.push_back({{"begin", offsets.begin}, {"end", offsets.end}, {"file", offsets.file}});
-    list.push_back({{"log", log_name(log)}, {"lost", std::move(lost)}, {"lost_checkpoint", log.lost_checkpoint}});
+    list.push_back({{"log", log_name(log)},
+                    {"lost", std::move(lost)},
+                    {"lost_checkpoint", log.lost_checkpoint}});
   }
   fmt::print("{}\n", nlohmann::json{{"damaged", std::move(list)}, {"given_up", given_up}}.dump(2));
 }
@@ -67,24 +77,30 @@ void print_damage_as_json(const DamageReports& logs, bool given_up) {
 void list_damage(const SalvageOptions& options, const DamageReports& logs) {
   if (options.json) return print_damage_as_json(logs, false);
   if (logs.empty()) return fmt::print("No log in {} is damaged.\n", options.data);
-  fmt::print("{} damaged. Nothing was changed.\n\n", logs.size() == 1 ? "1 log is" : fmt::format("{} logs are", logs.size()));
+  fmt::print("{} damaged. Nothing was changed.\n\n",
+             logs.size() == 1 ? "1 log is" : fmt::format("{} logs are", logs.size()));
   std::string names;
   for (const LogDamageReport& log : logs) {
     print_damage(log);
     names += " " + shell_quote(log_name(log));
   }
   fmt::print(
-      "\nIf another replica has these records, start both brokers instead: the log is repaired from it.\n"
+      "\nIf another replica has these records, start both brokers instead: the log is repaired "
+      "from it.\n"
       "To give them up and keep all others:\nfaultline salvage --data {} --give-up{}\n",
       shell_quote(options.data), names);
 }
 
-Result<> give_up(const SalvageOptions& options, PartitionDirectories& directories, DamageReports logs) {
+Result<> give_up(const SalvageOptions& options, PartitionDirectories& directories,
+                 DamageReports logs) {
   for (const std::string& name : options.give_up) {
     if (std::ranges::find(logs, name, log_name) == logs.end())
-      return Error(Errc::invalid_argument, "--give-up: there is no damaged log named '" + name + "'; nothing was changed");
+      return Error(Errc::invalid_argument,
+                   "--give-up: there is no damaged log named '" + name + "'; nothing was changed");
   }
-  std::erase_if(logs, [&](const LogDamageReport& log) { return std::ranges::count(options.give_up, log_name(log)) == 0; });
+  std::erase_if(logs, [&](const LogDamageReport& log) {
+    return std::ranges::count(options.give_up, log_name(log)) == 0;
+  });
   for (const LogDamageReport& log : logs) {
     if (!options.json) print_damage(log);
     TRY(salvage_log(directories, log));
@@ -97,13 +113,15 @@ Result<> give_up(const SalvageOptions& options, PartitionDirectories& directorie
   return {};
 }
 
-Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env, const std::vector<FurtherDisk>& disks) {
+Result<ExitCode> salvage_directory(const SalvageOptions& options, Env& env,
+                                   const std::vector<FurtherDisk>& disks) {
   BrokerConfig config;
   FurtherDirectories further(env, config);
-  const std::unique_ptr<DataDirectory> first =
-      TRY(DataDirectory::open(env, std::nullopt, std::chrono::milliseconds(config.disk_timeout_ms)));
+  const std::unique_ptr<DataDirectory> first = TRY(
+      DataDirectory::open(env, std::nullopt, std::chrono::milliseconds(config.disk_timeout_ms)));
   if (!first->holds_metadata())
-    return Error(Errc::invalid_argument, "--data: name all data directories, the metadata directory first");
+    return Error(Errc::invalid_argument,
+                 "--data: name all data directories, the metadata directory first");
   config.node_id = first->node_id();
   TRY(further.open(disks));
   TRY(further.attach_to(*first));
@@ -129,18 +147,23 @@ ExitCode salvage(const SalvageOptions& options) {
   named.log_dirs = options.data;
   const std::vector<std::string> paths = data_directories(named);
   for (const std::filesystem::path data : paths) {
-    if (!std::filesystem::exists(data / meta_file) && !std::filesystem::exists(data / meta_copy_file))
-      return fail(fmt::format("{} is not a data directory: it has no {}", data.string(), meta_file), ExitCode::usage);
+    if (!std::filesystem::exists(data / meta_file) &&
+        !std::filesystem::exists(data / meta_copy_file))
+      return fail(fmt::format("{} is not a data directory: it has no {}", data.string(), meta_file),
+                  ExitCode::usage);
   }
 
-  const Result<std::unique_ptr<RealWorld>> world =
-      RealWorld::open({.data_directory = paths.front(), .trace_level = TraceLevel::error, .trace_file = {}});
+  const Result<std::unique_ptr<RealWorld>> world = RealWorld::open(
+      {.data_directory = paths.front(), .trace_level = TraceLevel::error, .trace_file = {}});
   if (!world) return fail(to_string(world.error()), ExitCode::internal);
 
   Result<ExitCode> done = ExitCode::ok;
-  (*world)->run([&](Env& env) { done = salvage_directory(options, env, open_further_disks(**world, paths)); });
+  (*world)->run([&](Env& env) {
+    done = salvage_directory(options, env, open_further_disks(**world, paths));
+  });
   if (done) return *done;
-  if (done.error() == Errc::locked) return fail("a broker runs on " + options.data + "; stop it first", ExitCode::usage);
+  if (done.error() == Errc::locked)
+    return fail("a broker runs on " + options.data + "; stop it first", ExitCode::usage);
   if (done.error() == Errc::invalid_argument) return fail(done.error().detail, ExitCode::usage);
   return fail(to_string(done.error()), ExitCode::internal);
 }

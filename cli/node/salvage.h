@@ -1,5 +1,5 @@
-// `faultline salvage`: lists the damage in the logs of a stopped broker, and gives up the damaged batches of the logs that are
-// named.
+// `faultline salvage`: lists the damage in the logs of a stopped broker, and gives up the damaged
+// batches of the logs that are named.
 #pragma once
 
 #include <string>
@@ -11,7 +11,9 @@ namespace faultline::cli {
 
 struct SalvageOptions {
   std::string data;
-  std::vector<std::string> give_up;  // The names of the logs to salvage, as shown in the listing. If the list is empty, nothing is changed.
+  /// The names of the logs to salvage, as shown in the listing. If the list is empty, nothing is
+  /// changed.
+  std::vector<std::string> give_up;
   bool json = false;
 };
 

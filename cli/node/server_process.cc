@@ -26,7 +26,8 @@ Result<TraceLevel> parse_level(const std::string& text) {
   if (text == "notice") return TraceLevel::notice;
   if (text == "warning") return TraceLevel::warning;
   if (text == "error") return TraceLevel::error;
-  return Error(Errc::invalid_argument, "--log-level: expected debug, info, notice, warning or error, got '" + text + "'");
+  return Error(Errc::invalid_argument,
+               "--log-level: expected debug, info, notice, warning or error, got '" + text + "'");
 }
 
 Result<TraceFormat> parse_log_format(const std::string& text) {
@@ -35,7 +36,8 @@ Result<TraceFormat> parse_log_format(const std::string& text) {
   return Error(Errc::invalid_argument, "--log-format: expected text or json, got '" + text + "'");
 }
 
-void print_message(std::string_view command, const std::string& log_format, TraceLevel level, const std::string& text) {
+void print_message(std::string_view command, const std::string& log_format, TraceLevel level,
+                   const std::string& text) {
   if (log_format != "json") return fmt::print(stderr, "faultline {}: {}\n", command, text);
   const WallTime now(std::chrono::system_clock::now().time_since_epoch());
   const std::array fields{TraceField("text", text)};
@@ -54,12 +56,15 @@ Result<IoBackend> parse_backend(const std::string& text) {
 std::int64_t allow_open_files() {
   rlimit limit{};
   ENSURE(::getrlimit(RLIMIT_NOFILE, &limit) == 0);
-  if (const rlimit raised{limit.rlim_max, limit.rlim_max}; ::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  if (const rlimit raised{limit.rlim_max, limit.rlim_max}; ::setrlimit(RLIMIT_NOFILE, &raised) == 0)
+    limit = raised;
   return static_cast<std::int64_t>(std::min<rlim_t>(limit.rlim_cur, INT32_MAX));
 }
 
-Result<> run_until_signal(const RealOptions& options, const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve) {
-  std::signal(SIGPIPE, SIG_IGN);  // The server must keep running if the process that reads its log exits.
+Result<> run_until_signal(const RealOptions& options,
+                          const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve) {
+  // The server must keep running if the process that reads its log exits.
+  std::signal(SIGPIPE, SIG_IGN);
   const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(options));
   Result<> ended;
   world->run([&](Env& env) {

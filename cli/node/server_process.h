@@ -19,13 +19,17 @@ Result<TraceLevel> parse_level(const std::string& text);
 Result<TraceFormat> parse_log_format(const std::string& text);
 Result<IoBackend> parse_backend(const std::string& text);
 
-/// Prints "faultline COMMAND: TEXT" on stderr. With `log_format` "json" it prints an event, so that all lines there are JSON.
-void print_message(std::string_view command, const std::string& log_format, TraceLevel level, const std::string& text);
+/// Prints "faultline COMMAND: TEXT" on stderr. With `log_format` "json" it prints an event, so that
+/// all lines there are JSON.
+void print_message(std::string_view command, const std::string& log_format, TraceLevel level,
+                   const std::string& text);
 
 /// Raises the limit of descriptors as far as it goes. Returns: how many the process may have.
 std::int64_t allow_open_files();
 
-/// Runs `serve` in a real world. SIGINT and SIGTERM set its event. Errors: as RealWorld::open(), and those of `serve`.
-Result<> run_until_signal(const RealOptions& options, const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
+/// Runs `serve` in a real world. SIGINT and SIGTERM set its event. Errors: as RealWorld::open(),
+/// and those of `serve`.
+Result<> run_until_signal(const RealOptions& options,
+                          const std::function<Result<>(RealWorld&, Env&, Event& stop)>& serve);
 
 }  // namespace faultline::cli

@@ -1,5 +1,6 @@
-// The commands of the program as plain data. The manual and the shell completion read this tree, and options.cc fills it from the
-// parser, so a new command or option appears in both without further work.
+// The commands of the program as plain data. The manual and the shell completion read this tree,
+// and options.cc fills it from the parser, so a new command or option appears in both without
+// further work.
 #pragma once
 
 #include <string>
@@ -8,7 +9,8 @@
 namespace faultline::cli {
 
 struct OptionDescription {
-  std::vector<std::string> names;  // Names such as "-b" and "--bootstrap". A positional argument has none.
+  /// Names such as "-b" and "--bootstrap". A positional argument has none.
+  std::vector<std::string> names;
   std::string value;  // The value's placeholder, such as "DIR". It is empty for a flag.
   std::vector<std::string> choices;  // The allowed values, if the parser knows them.
   std::string help;

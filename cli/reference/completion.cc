@@ -18,9 +18,11 @@ struct CursorContext {
       awaits_value = nullptr;
     } else if (word.starts_with('-')) {
       for (const OptionDescription& option : command->options) {
-        if (!option.value.empty() && std::ranges::count(option.names, word) > 0) awaits_value = &option;
+        if (!option.value.empty() && std::ranges::count(option.names, word) > 0)
+          awaits_value = &option;
       }
-    } else if (const auto sub = std::ranges::find(command->subcommands, word, &CommandDescription::name);
+    } else if (const auto sub =
+                   std::ranges::find(command->subcommands, word, &CommandDescription::name);
                sub != command->subcommands.end()) {
       *this = {&*sub};
     } else {

@@ -16,8 +16,10 @@ struct Completion {
   std::string help;  // A one-line description.
 };
 
-/// `line` begins with the program's name. Its last word is the one to complete; that word is empty if `line` ends with a blank.
-/// Returns: the subcommands, options or values that begin with that word. If there are none, the shell offers file names.
+/// `line` begins with the program's name. Its last word is the one to complete; that word is empty
+/// if `line` ends with a blank.
+/// Returns: the subcommands, options or values that begin with that word. If there are none, the
+/// shell offers file names.
 std::vector<Completion> completions(const CommandDescription& program, std::string_view line);
 
 }  // namespace faultline::cli

@@ -24,10 +24,13 @@ std::string roff_escaped(std::string_view text) {
 
 }  // namespace
 
-ManPage::ManPage(std::string_view name, int section, std::string_view summary) : file_name_(fmt::format("{}.{}", name, section)) {
-  // The page has no date, so that two builds give the same bytes. Hyphenation would break the names of options and settings.
-  source_ = fmt::format(".TH {0} {1} \"\" \"Faultline {2}\"\n.nh\n.ad l\n.SH NAME\n{0} \\- {3}\n", roff_escaped(name), section,
-                        FAULTLINE_VERSION, roff_escaped(summary.substr(0, summary.find('\n'))));
+ManPage::ManPage(std::string_view name, int section, std::string_view summary)
+    : file_name_(fmt::format("{}.{}", name, section)) {
+  // The page has no date, so that two builds give the same bytes. Hyphenation would break the names
+  // of options and settings.
+  source_ = fmt::format(".TH {0} {1} \"\" \"Faultline {2}\"\n.nh\n.ad l\n.SH NAME\n{0} \\- {3}\n",
+                        roff_escaped(name), section, FAULTLINE_VERSION,
+                        roff_escaped(summary.substr(0, summary.find('\n'))));
 }
 
 void ManPage::heading(std::string_view title) { source_ += ".SH " + roff_escaped(title) + "\n"; }
@@ -42,7 +45,8 @@ void ManPage::paragraph(std::string_view text) {
 
 void ManPage::item(std::string_view term, std::string_view argument, std::string_view text) {
   const std::string_view blank = term.empty() || argument.empty() ? "" : " ";
-  source_ += fmt::format(".TP\n\\fB{}\\fR{}\\fI{}\\fR\n", roff_escaped(term), blank, roff_escaped(argument));
+  source_ += fmt::format(".TP\n\\fB{}\\fR{}\\fI{}\\fR\n", roff_escaped(term), blank,
+                         roff_escaped(argument));
   add_lines(text);
 }
 

@@ -1,4 +1,5 @@
-// Writes a manual page in the macros of man(7). Every argument is plain text: the page escapes what roff would interpret.
+// Writes a manual page in the macros of man(7). Every argument is plain text: the page escapes what
+// roff would interpret.
 #pragma once
 
 #include <string>

@@ -11,7 +11,8 @@
 namespace faultline::cli {
 namespace {
 
-constexpr std::string_view where_the_guides_are = "Paths that begin with docs/ are below /usr/share/doc/faultline.";
+constexpr std::string_view where_the_guides_are =
+    "Paths that begin with docs/ are below /usr/share/doc/faultline.";
 
 std::string value_in_manual(const OptionDescription& option) {
   if (!option.choices.empty()) return fmt::format("{}", fmt::join(option.choices, "|"));
@@ -25,7 +26,8 @@ std::string synopsis_of(const CommandDescription& command, const std::string& pa
   std::string positionals;
   for (const OptionDescription& option : command.options) {
     if (option.names.empty()) {
-      positionals += option.is_required ? " " + value_in_manual(option) : " [" + value_in_manual(option) + "]";
+      positionals +=
+          option.is_required ? " " + value_in_manual(option) : " [" + value_in_manual(option) + "]";
     } else if (option.is_required) {
       options += " " + option.names.back() + " " + value_in_manual(option);
     }
@@ -34,18 +36,23 @@ std::string synopsis_of(const CommandDescription& command, const std::string& pa
 }
 
 void add_synopses(ManPage& page, const CommandDescription& command, const std::string& path) {
-  if (!command.needs_subcommand || command.subcommands.empty()) page.paragraph(synopsis_of(command, path));
-  for (const CommandDescription& sub : command.subcommands) add_synopses(page, sub, path + " " + sub.name);
+  if (!command.needs_subcommand || command.subcommands.empty())
+    page.paragraph(synopsis_of(command, path));
+  for (const CommandDescription& sub : command.subcommands)
+    add_synopses(page, sub, path + " " + sub.name);
 }
 
 void add_option_items(ManPage& page, const CommandDescription& command) {
   for (const OptionDescription& option : command.options) {
     if (std::ranges::count(option.names, "--help") > 0) continue;
     std::string text = option.help;
-    const auto add_line = [&](const std::string& line) { text += (text.empty() ? "" : "\n") + line; };
+    const auto add_line = [&](const std::string& line) {
+      text += (text.empty() ? "" : "\n") + line;
+    };
     if (option.takes_many && !option.names.empty()) add_line("It can be repeated.");
     if (!option.default_value.empty()) add_line("Default: " + option.default_value);
-    if (!option.environment_variable.empty()) add_line("Environment: " + option.environment_variable);
+    if (!option.environment_variable.empty())
+      add_line("Environment: " + option.environment_variable);
     page.item(fmt::format("{}", fmt::join(option.names, ", ")), value_in_manual(option), text);
   }
 }
@@ -78,7 +85,8 @@ ManPage program_page(const CommandDescription& program) {
   page.paragraph("faultline COMMAND [ARGUMENTS]");
   page.heading("OPTIONS");
   add_option_items(page, program);
-  page.item("-h, --help", "", "Print the options of the program, or of the command that it follows");
+  page.item("-h, --help", "",
+            "Print the options of the program, or of the command that it follows");
   page.heading("COMMANDS");
   for (const CommandDescription& command : program.subcommands)
     page.item("faultline-" + command.name + "(1)", "", command.summary);
@@ -92,7 +100,8 @@ ManPage program_page(const CommandDescription& program) {
 
 ExitCode write_manual(const CommandDescription& program, const std::string& directory) {
   std::vector<ManPage> pages{program_page(program), settings_as_man_page()};
-  for (const CommandDescription& command : program.subcommands) pages.push_back(command_page(command));
+  for (const CommandDescription& command : program.subcommands)
+    pages.push_back(command_page(command));
   for (const ManPage& page : pages) {
     const std::string path = directory + "/" + page.file_name();
     std::ofstream file(path);

@@ -18,13 +18,16 @@ OptionDescription description_of(const CLI::Option& option) {
   for (const std::string& name : option.get_snames()) described.names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) described.names.push_back("--" + name);
 
-  // The parser appends its checks to the name of the type: "TEXT:{topic,broker}", "INT:POSITIVE". "HOST:PORT" is only a name.
+  // The parser appends its checks to the name of the type: "TEXT:{topic,broker}", "INT:POSITIVE".
+  // "HOST:PORT" is only a name.
   std::string type = option.get_type_name();
   if (const std::size_t set = type.find(":{"); set != std::string::npos) {
     const std::string members = type.substr(set + 2, type.find('}', set) - set - 2);
-    for (const std::string_view choice : list_items(members)) described.choices.emplace_back(choice);
+    for (const std::string_view choice : list_items(members))
+      described.choices.emplace_back(choice);
   }
-  for (const char* check : {":{", ":INT in ", ":UINT in ", ":FLOAT in ", ":POSITIVE", ":NONNEGATIVE", ":SIZE "})
+  for (const char* check :
+       {":{", ":INT in ", ":UINT in ", ":FLOAT in ", ":POSITIVE", ":NONNEGATIVE", ":SIZE "})
     type = type.substr(0, type.find(check));
   if (type == "TEXT:DIR" || type == "TEXT:FILE") type.erase(0, type.find(':') + 1);
 
@@ -49,7 +52,8 @@ CommandDescription description_of(const CLI::App& app) {
   described.summary = app.get_description();
   described.needs_subcommand = app.get_require_subcommand_min() > 0;
   // A subcommand inherits its parent's footer.
-  if (app.get_parent() == nullptr || app.get_footer() != app.get_parent()->get_footer()) described.notes = app.get_footer();
+  if (app.get_parent() == nullptr || app.get_footer() != app.get_parent()->get_footer())
+    described.notes = app.get_footer();
 
   for (const CLI::Option* option : app.get_options()) {
     if (!option->get_group().empty()) described.options.push_back(description_of(*option));
@@ -59,7 +63,9 @@ CommandDescription description_of(const CLI::App& app) {
     if (sub->get_group().empty()) continue;
     CommandDescription child = description_of(*sub);
     if (child.name.empty()) {  // A subcommand without a name is an option group.
-      std::erase_if(child.options, [](const OptionDescription& option) { return std::ranges::count(option.names, "--help"); });
+      std::erase_if(child.options, [](const OptionDescription& option) {
+        return std::ranges::count(option.names, "--help");
+      });
       described.options.insert(described.options.end(), child.options.begin(), child.options.end());
     } else {
       described.subcommands.push_back(std::move(child));
@@ -72,34 +78,44 @@ CommandDescription description_of(const CLI::App& app) {
 
 void add_reference_commands(CLI::App& app, CommandLine& line) {
   auto& argument = line.keep<std::string>();
-  CLI::App* sub = app.add_subcommand("reference", "Print the reference of settings, or write the manual pages");
+  CLI::App* sub =
+      app.add_subcommand("reference", "Print the reference of settings, or write the manual pages");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 a file could not be written, 2 bad usage.");
 
-  sub->add_subcommand("settings", "Print every setting of brokers, topics and groups, as Markdown")->callback([&] {
-    line.command = [] {
-      fmt::print("{}", settings_as_markdown());
-      return ExitCode::ok;
-    };
-  });
+  sub->add_subcommand("settings", "Print every setting of brokers, topics and groups, as Markdown")
+      ->callback([&] {
+        line.command = [] {
+          fmt::print("{}", settings_as_markdown());
+          return ExitCode::ok;
+        };
+      });
 
-  sub->add_subcommand("system-calls", "Print how each system call of a tested program is handled, as Markdown")->callback([&] {
-    line.command = [] {
-      fmt::print("{}", sim::process::system_calls_as_markdown());
-      return ExitCode::ok;
-    };
-  });
+  sub->add_subcommand("system-calls",
+                      "Print how each system call of a tested program is handled, as Markdown")
+      ->callback([&] {
+        line.command = [] {
+          fmt::print("{}", sim::process::system_calls_as_markdown());
+          return ExitCode::ok;
+        };
+      });
 
-  CLI::App* manual = sub->add_subcommand("manual", "Write a manual page for each command, and one for the settings");
-  manual->add_option("DIR", argument, "Where the pages go")->required()->check(CLI::ExistingDirectory);
-  manual->callback([&] { line.command = [&] { return write_manual(description_of(app), argument); }; });
+  CLI::App* manual = sub->add_subcommand(
+      "manual", "Write a manual page for each command, and one for the settings");
+  manual->add_option("DIR", argument, "Where the pages go")
+      ->required()
+      ->check(CLI::ExistingDirectory);
+  manual->callback(
+      [&] { line.command = [&] { return write_manual(description_of(app), argument); }; });
 
   // The scripts in packaging/completion call this command.
-  CLI::App* complete = app.add_subcommand("complete", "Print the words that can complete a command line")->group("");
+  CLI::App* complete =
+      app.add_subcommand("complete", "Print the words that can complete a command line")->group("");
   complete->add_option("LINE", argument, "From the program's name up to the cursor")->required();
   complete->callback([&] {
     line.command = [&] {
-      for (const Completion& found : completions(description_of(app), argument)) fmt::print("{}\t{}\n", found.word, found.help);
+      for (const Completion& found : completions(description_of(app), argument))
+        fmt::print("{}\t{}\n", found.word, found.help);
       return ExitCode::ok;
     };
   });

@@ -27,9 +27,12 @@ struct SettingsSection {
 };
 
 constexpr std::string_view settings_introduction =
-    "Where Apache Kafka has the same setting, the name is Kafka's. A dynamic setting can be changed while the cluster runs,\n"
-    "with `faultline config set` or Kafka's tools. A node reads any other setting from its properties file when it starts.\n"
-    "The unit of a number is in the name of its setting. 9223372036854775807 means never, or no limit.";
+    "Where Apache Kafka has the same setting, the name is Kafka's. A dynamic setting can be "
+    "changed while the cluster runs,\n"
+    "with `faultline config set` or Kafka's tools. A node reads any other setting from its "
+    "properties file when it starts.\n"
+    "The unit of a number is in the name of its setting. 9223372036854775807 means never, or no "
+    "limit.";
 constexpr std::string_view without_effect_introduction =
     "Kafka's tools send these settings, so the broker checks and keeps them. They change nothing.";
 
@@ -39,17 +42,21 @@ std::string accepted_values(const ConfigKey<Config>& key) {
   if (!key.allowed.empty()) return fmt::format("'{}'", fmt::join(key.allowed, "', '"));
   if (key.type() == ConfigType::boolean) return "true, false";
   if (key.type() != ConfigType::int32 && key.type() != ConfigType::int64) return "text";
-  const std::int64_t max = key.type() == ConfigType::int32 ? std::min<std::int64_t>(key.max, INT32_MAX) : key.max;
-  if (max != INT64_MAX) return fmt::format("{} to {}", std::max<std::int64_t>(key.min, -max - 1), max);
+  const std::int64_t max =
+      key.type() == ConfigType::int32 ? std::min<std::int64_t>(key.max, INT32_MAX) : key.max;
+  if (max != INT64_MAX)
+    return fmt::format("{} to {}", std::max<std::int64_t>(key.min, -max - 1), max);
   return key.min == INT64_MIN ? "an integer" : fmt::format("{} or more", key.min);
 }
 
 template <class Config>
-std::vector<SettingEntry> setting_entries(const ConfigTable<Config>& table, const Config& defaults, bool all_are_dynamic) {
+std::vector<SettingEntry> setting_entries(const ConfigTable<Config>& table, const Config& defaults,
+                                          bool all_are_dynamic) {
   std::vector<SettingEntry> entries;
   for (const ConfigKey<Config>& key : table.keys()) {
-    entries.push_back({std::string(key.name), table.get(defaults, key), accepted_values(key), all_are_dynamic || key.is_dynamic,
-                       key.has_effect, std::string(key.documentation)});
+    entries.push_back({std::string(key.name), table.get(defaults, key), accepted_values(key),
+                       all_are_dynamic || key.is_dynamic, key.has_effect,
+                       std::string(key.documentation)});
   }
   return entries;
 }
@@ -63,7 +70,8 @@ std::vector<SettingEntry> topic_default_entries(const std::vector<SettingEntry>&
     if (alias.scale != 1) {
       entry.default_value.clear();
       entry.values = "an integer";
-      entry.meaning = fmt::format("The default of {}, in units of {} ms.", alias.topic_key, alias.scale);
+      entry.meaning =
+          fmt::format("The default of {}, in units of {} ms.", alias.topic_key, alias.scale);
     }
     entries.push_back(std::move(entry));
   }
@@ -71,9 +79,11 @@ std::vector<SettingEntry> topic_default_entries(const std::vector<SettingEntry>&
 }
 
 std::vector<SettingEntry> group_setting_entries() {
-  std::vector<SettingEntry> entries = setting_entries(group_config_table(), *group_config_of(BrokerConfig{}, {}), true);
+  std::vector<SettingEntry> entries =
+      setting_entries(group_config_table(), *group_config_of(BrokerConfig{}, {}), true);
   for (SettingEntry& entry : entries) {
-    if (!entry.has_effect) entry.default_value.clear();  // Settings without effect share struct members, so those members hold no meaningful default.
+    // Settings without effect share struct members, so those members hold no meaningful default.
+    if (!entry.has_effect) entry.default_value.clear();
   }
   return entries;
 }
@@ -82,34 +92,45 @@ std::vector<SettingEntry> group_setting_entries() {
 /// effect.
 std::vector<SettingsSection> settings_sections() {
   std::vector<SettingsSection> sections;
-  const auto add = [&](const std::string& title, const std::string& introduction, std::vector<SettingEntry> entries) {
+  const auto add = [&](const std::string& title, const std::string& introduction,
+                       std::vector<SettingEntry> entries) {
     std::ranges::sort(entries, {}, &SettingEntry::name);
     SettingsSection effective{title, introduction, {}};
-    SettingsSection ineffective{title + " without effect", std::string(without_effect_introduction), {}};
-    for (SettingEntry& entry : entries) (entry.has_effect ? effective : ineffective).entries.push_back(std::move(entry));
+    SettingsSection ineffective{
+        title + " without effect", std::string(without_effect_introduction), {}};
+    for (SettingEntry& entry : entries)
+      (entry.has_effect ? effective : ineffective).entries.push_back(std::move(entry));
     sections.push_back(std::move(effective));
     if (!ineffective.entries.empty()) sections.push_back(std::move(ineffective));
   };
 
-  const std::vector<SettingEntry> of_topics = setting_entries(topic_config_table(), TopicConfig{}, true);
-  add("Broker settings", "A node takes these from the file of `faultline broker --config`, and from --set.",
+  const std::vector<SettingEntry> of_topics =
+      setting_entries(topic_config_table(), TopicConfig{}, true);
+  add("Broker settings",
+      "A node takes these from the file of `faultline broker --config`, and from --set.",
       setting_entries(broker_config_table(), BrokerConfig{}, false));
 
-  std::vector<SettingEntry> of_security = setting_entries(security_settings_table(), SecuritySettings{}, false);
-  for (SettingEntry& entry : of_security) entry.is_dynamic = is_store_of_listener("listener.name.any." + entry.name);
+  std::vector<SettingEntry> of_security =
+      setting_entries(security_settings_table(), SecuritySettings{}, false);
+  for (SettingEntry& entry : of_security)
+    entry.is_dynamic = is_store_of_listener("listener.name.any." + entry.name);
   add("TLS and SASL",
-      "These settings of a broker apply to all listeners. With listener.name.NAME. in front, a setting applies to the listener "
-      "of\n"
+      "These settings of a broker apply to all listeners. With listener.name.NAME. in front, a "
+      "setting applies to the listener of\n"
       "that name, in lower case; the dynamic ones can be changed only in this form.",
       std::move(of_security));
 
-  add("Topic settings", "A topic gets these from `faultline topic create --config` and `faultline config set topic`.", of_topics);
+  add("Topic settings",
+      "A topic gets these from `faultline topic create --config` and `faultline config set topic`.",
+      of_topics);
   add("Topic defaults",
-      "These settings of a broker apply to each topic that has no value of its own. If a file gives one default in several\n"
+      "These settings of a broker apply to each topic that has no value of its own. If a file "
+      "gives one default in several\n"
       "units, the finest unit counts.",
       topic_default_entries(of_topics));
   add("Group settings",
-      "A consumer group of KIP-848 gets these from `kafka-configs.sh --entity-type groups`. The broker's setting with group. in\n"
+      "A consumer group of KIP-848 gets these from `kafka-configs.sh --entity-type groups`. The "
+      "broker's setting with group. in\n"
       "front of the name is the default.",
       group_setting_entries());
   return sections;
@@ -133,15 +154,19 @@ std::string on_one_line(std::string text) {
 
 std::string settings_as_markdown() {
   std::string page = fmt::format(
-      "# Settings\n\nThis page is generated from the tables in `broker/config`. To change it, change them and run:\n\n"
+      "# Settings\n\nThis page is generated from the tables in `broker/config`. To change it, "
+      "change them and run:\n\n"
       "```\n./dev faultline reference settings > docs/broker/settings.md\n```\n\n{}\n",
       settings_introduction);
   for (const SettingsSection& section : settings_sections()) {
-    page += fmt::format("\n## {}\n\n{}\n\n| setting | default | values | dynamic | meaning |\n|---|---|---|---|---|\n",
-                        section.title, section.introduction);
+    page += fmt::format(
+        "\n## {}\n\n{}\n\n| setting | default | values | dynamic | meaning "
+        "|\n|---|---|---|---|---|\n",
+        section.title, section.introduction);
     for (const SettingEntry& entry : section.entries) {
-      page += fmt::format("| `{}` | {} | {} | {} | {} |\n", entry.name, markdown_cell(entry.default_value),
-                          markdown_cell(entry.values), entry.is_dynamic ? "yes" : "no", markdown_cell(entry.meaning));
+      page += fmt::format("| `{}` | {} | {} | {} | {} |\n", entry.name,
+                          markdown_cell(entry.default_value), markdown_cell(entry.values),
+                          entry.is_dynamic ? "yes" : "no", markdown_cell(entry.meaning));
     }
   }
   return page;
@@ -156,10 +181,11 @@ ManPage settings_as_man_page() {
     page.subheading(section.title);
     page.paragraph(on_one_line(section.introduction));
     for (const SettingEntry& entry : section.entries) {
-      const std::string default_value = entry.default_value.empty() ? "" : " Default: " + entry.default_value + ".";
-      page.item(
-          entry.name, "",
-          fmt::format("{}\nValues: {}.{}{}", entry.meaning, entry.values, default_value, entry.is_dynamic ? " Dynamic." : ""));
+      const std::string default_value =
+          entry.default_value.empty() ? "" : " Default: " + entry.default_value + ".";
+      page.item(entry.name, "",
+                fmt::format("{}\nValues: {}.{}{}", entry.meaning, entry.values, default_value,
+                            entry.is_dynamic ? " Dynamic." : ""));
     }
   }
 

@@ -49,33 +49,40 @@ bool is_part_of_report(const std::string& file) {
   const std::filesystem::path path(file);
   if (path.extension() != ".toml") return true;
 
-  const auto lies_beside = [&](const char* name) { return std::filesystem::exists(path.parent_path() / name, ignored); };
+  const auto lies_beside = [&](const char* name) {
+    return std::filesystem::exists(path.parent_path() / name, ignored);
+  };
   const bool is_of_assessment = lies_beside("index.html") && lies_beside("no-fault.toml");
   // A hunt keeps scenarios one and two levels below its own files.
-  return is_of_assessment || lies_beside("report.html") || lies_beside("report.json") || lies_beside("../hunt.json") ||
-         lies_beside("../../hunt.json");
+  return is_of_assessment || lies_beside("report.html") || lies_beside("report.json") ||
+         lies_beside("../hunt.json") || lies_beside("../../hunt.json");
 }
 
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given) {
-  const std::vector<harness::ExternalProgram> programs = scenario.system->external_programs(scenario);
+  const std::vector<harness::ExternalProgram> programs =
+      scenario.system->external_programs(scenario);
   if (programs.empty()) return {};
 
-  fmt::print(stderr, "{} names {} to run on this machine:\n", file, programs.size() == 1 ? "a command" : "commands");
+  fmt::print(stderr, "{} names {} to run on this machine:\n", file,
+             programs.size() == 1 ? "a command" : "commands");
   for (const harness::ExternalProgram& program : programs)
     fmt::print(stderr, "{}\n", indented_and_printable(program.description));
 
   if (!std::ranges::all_of(programs, &harness::ExternalProgram::is_isolated))
-    return Error(Errc::invalid_argument,
-                 "Nothing was run: real_time = true switches the isolation off, which a report may never do. If you trust the "
-                 "scenario, read it, and copy it into a .toml file of your own.");
+    return Error(
+        Errc::invalid_argument,
+        "Nothing was run: real_time = true switches the isolation off, which a report may never "
+        "do. If you trust the scenario, read it, and copy it into a .toml file of your own.");
   if (is_given || user_agrees()) return {};
   return Error(Errc::invalid_argument,
-               fmt::format("Nothing was run. Such a command can read your files and your environment. If you trust it, add {}.",
+               fmt::format("Nothing was run. Such a command can read your files and your "
+                           "environment. If you trust it, add {}.",
                            consent_option));
 }
 
 std::string consent_suffix(const std::string& file, const harness::Scenario& scenario) {
-  const bool is_needed = is_part_of_report(file) && !scenario.system->external_programs(scenario).empty();
+  const bool is_needed =
+      is_part_of_report(file) && !scenario.system->external_programs(scenario).empty();
   return is_needed ? std::string(" ") + consent_option : "";
 }
 

@@ -1,7 +1,9 @@
-// A page or a report's folder is data, and may come from anybody. Its scenario can name a program, so a command shows that
-// program, and starts it only with the user's consent. It never starts one without isolation.
+// A page or a report's folder is data, and may come from anybody. Its scenario can name a program,
+// so a command shows that program, and starts it only with the user's consent. It never starts one
+// without isolation.
 //
-// A scenario file by itself is the user's own script, and needs no consent. docs/testing/reports.md has the rule for users.
+// A scenario file by itself is the user's own script, and needs no consent. docs/testing/reports.md
+// has the rule for users.
 #pragma once
 
 #include <string>
@@ -17,7 +19,8 @@ inline constexpr const char* consent_option = "--allow-commands";
 /// report's folder.
 bool is_part_of_report(const std::string& file);
 
-/// Shows the programs of a scenario that comes from a report, if it has any. Unless `is_given`, it then asks on the terminal.
+/// Shows the programs of a scenario that comes from a report, if it has any. Unless `is_given`, it
+/// then asks on the terminal.
 /// Errors: invalid_argument, with the remedy, if the programs must not run.
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given);
 

@@ -12,17 +12,21 @@ namespace faultline::cli {
 namespace {
 
 bool keeps_run(const FailureArgument& argument, const reports::Summary& summary) {
-  return argument.settings.empty() && argument.bugs.empty() && (!argument.seed || argument.seed == summary.seed);
+  return argument.settings.empty() && argument.bugs.empty() &&
+         (!argument.seed || argument.seed == summary.seed);
 }
 
-Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file, const std::string& page) {
+Result<harness::Failure> failure_in_page(const FailureArgument& argument, const std::string& file,
+                                         const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (summary->scenario.empty() || !summary->seed)
-    return Error(Errc::invalid_argument, file + ": the page carries no scenario: it is about a history or a property");
+    return Error(Errc::invalid_argument,
+                 file + ": the page carries no scenario: it is about a history or a property");
 
   harness::Failure failure{.seed = *summary->seed};
-  failure.scenario = TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
+  failure.scenario =
+      TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
   if (!keeps_run(argument, *summary)) return failure;
 
   failure.rule = harness::current_rule_name(summary->anomaly);
@@ -36,7 +40,8 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
 
   const std::filesystem::path folder = std::filesystem::path(file).parent_path();
   std::error_code ignored;
-  if (std::filesystem::exists(folder / "events.txt", ignored)) failure.folder = folder.empty() ? "." : folder.string();
+  if (std::filesystem::exists(folder / "events.txt", ignored))
+    failure.folder = folder.empty() ? "." : folder.string();
   return failure;
 }
 
@@ -44,7 +49,9 @@ Result<harness::Failure> failure_in_page(const FailureArgument& argument, const 
 
 std::string failure_file(const std::string& path) {
   std::error_code ignored;
-  return std::filesystem::is_directory(path, ignored) ? (std::filesystem::path(path) / "report.html").string() : path;
+  return std::filesystem::is_directory(path, ignored)
+             ? (std::filesystem::path(path) / "report.html").string()
+             : path;
 }
 
 namespace {
@@ -63,26 +70,33 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   if (is_page) {
     failure = TRY(failure_in_page(argument, file, input.text));
   } else {
-    failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
+    failure.scenario =
+        TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
   }
 
   TRY(add_bugs(failure.scenario, argument.bugs));
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
   failure.settings = argument.settings;
-  failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " + std::to_string(failure.seed);
-  for (const std::string& setting : argument.settings) failure.command += " --set " + shell_quote(setting);
+  failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " +
+                    std::to_string(failure.seed);
+  for (const std::string& setting : argument.settings)
+    failure.command += " --set " + shell_quote(setting);
   for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
-  return FailureAndSource{std::move(failure), is_page || argument.is_from_folder || is_part_of_report(file)};
+  return FailureAndSource{std::move(failure),
+                          is_page || argument.is_from_folder || is_part_of_report(file)};
 }
 
 }  // namespace
 
-Result<harness::Failure> read_failure(const FailureArgument& argument) { return TRY(failure_and_source(argument)).failure; }
+Result<harness::Failure> read_failure(const FailureArgument& argument) {
+  return TRY(failure_and_source(argument)).failure;
+}
 
 Result<harness::Failure> load_failure(const FailureArgument& argument) {
   FailureAndSource read = TRY(failure_and_source(argument));
-  if (read.is_from_report) TRY(get_consent(failure_file(argument.path), read.failure.scenario, argument.allows_commands));
+  if (read.is_from_report)
+    TRY(get_consent(failure_file(argument.path), read.failure.scenario, argument.allows_commands));
   return std::move(read.failure);
 }
 

@@ -1,7 +1,8 @@
 // Reads a FAILURE argument from the command line: an artifact's folder, its report.html, or a
 // scenario with --seed.
 //
-// A page carries its scenario, seed and build, so that a reader who got it by mail needs nothing else to repeat the run.
+// A page carries its scenario, seed and build, so that a reader who got it by mail needs nothing
+// else to repeat the run.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,8 @@ std::string failure_file(const std::string& path);
 /// Keeps the page's facts about its run (hash, explanation) only if the argument does not change
 /// that run.
 ///
-/// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a message for the user.
+/// Errors: those of load_scenario(); invalid_argument: the page carries no run. The detail is a
+/// message for the user.
 Result<harness::Failure> read_failure(const FailureArgument& argument);
 
 /// Like read_failure(), but for a failure that will be run. Errors: also those of get_consent().

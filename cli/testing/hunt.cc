@@ -34,11 +34,14 @@ Result<std::uint64_t> shard_in(const std::string& text) {
   const char* slash = std::from_chars(text.data(), end, index).ptr;
   const bool parsed = *slash == '/' && std::from_chars(slash + 1, end, count).ptr == end;
   if (parsed && count > 0 && index <= count) return index;
-  return Error(Errc::invalid_argument, "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
+  return Error(Errc::invalid_argument,
+               "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
 }
 
-Result<harness::Scenario> profile_with(const harness::Scenario& profile, std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(*profile.system, harness::write_scenario(profile), profile.name, settings);
+Result<harness::Scenario> profile_with(const harness::Scenario& profile,
+                                       std::span<const std::string> settings) {
+  harness::ReadScenario read = harness::read_scenario(
+      *profile.system, harness::write_scenario(profile), profile.name, settings);
   if (read.problems.empty()) return std::move(read.scenario);
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
@@ -63,8 +66,10 @@ bool names_profile(const std::string& word, const harness::Scenario& profile) {
 }
 
 // Without a focus, the hunt leaves out the profiles whose programs are not installed, and says so.
-Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system, const std::vector<std::string>& focus) {
-  constexpr std::string_view remedy = "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
+Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system,
+                                                       const std::vector<std::string>& focus) {
+  constexpr std::string_view remedy =
+      "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
   std::vector<harness::Scenario> chosen;
   std::set<std::string> missing;
   std::size_t left_out = 0;
@@ -77,14 +82,15 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
       continue;
     }
     if (!focus.empty())
-      return Error(Errc::not_found, fmt::format("{} runs {}, which is not in PATH; {}", profile.name, program, remedy));
+      return Error(Errc::not_found, fmt::format("{} runs {}, which is not in PATH; {}",
+                                                profile.name, program, remedy));
     missing.insert(program);
     ++left_out;
   }
 
   if (left_out > 0)
-    fmt::print(stderr, "The hunt leaves out {} profiles, because PATH lacks {}.\n{}.\n", left_out, fmt::join(missing, ", "),
-               remedy);
+    fmt::print(stderr, "The hunt leaves out {} profiles, because PATH lacks {}.\n{}.\n", left_out,
+               fmt::join(missing, ", "), remedy);
   return chosen;
 }
 
@@ -103,16 +109,21 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
-      return Error(Errc::invalid_argument, fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
-                                                       file, options.program.name));
-    const harness::Scenario stated = TRY(load_scenario(options.program, file, settings, options.allows_commands));
-    if (stated.system != &system) return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
+                      file, options.program.name));
+    const harness::Scenario stated =
+        TRY(load_scenario(options.program, file, settings, options.allows_commands));
+    if (stated.system != &system)
+      return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
     system.add_usual_faults(profiles.back());
-    fmt::print(stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
-               profiles.back().chaos.families.size(),
-               system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
+    fmt::print(
+        stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
+        profiles.back().chaos.families.size(),
+        system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
   }
 
   for (harness::Scenario& profile : profiles) {
@@ -124,19 +135,22 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
 
 std::string hunt_folder_of(const HuntOptions& options) {
   if (!options.out.empty()) return options.out;
-  return options.shard == "1/1" ? "hunt" : "hunt-" + options.shard.substr(0, options.shard.find('/'));
+  return options.shard == "1/1" ? "hunt"
+                                : "hunt-" + options.shard.substr(0, options.shard.find('/'));
 }
 
 Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   harness::Options plan;
   plan.budget = harness::parse_duration(options.budget).value_or(Duration{});
   if (plan.budget <= Duration{})
-    return Error(Errc::invalid_argument, "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
+    return Error(Errc::invalid_argument,
+                 "--budget " + options.budget + ": expected a time such as 90s, 10m or 8h");
 
   const auto strategy = std::ranges::find(harness::strategy_names, options.strategy);
   if (strategy == harness::strategy_names.end()) {
     return Error(Errc::invalid_argument,
-                 fmt::format("--strategy {}: expected one of {}", options.strategy, fmt::join(harness::strategy_names, ", ")));
+                 fmt::format("--strategy {}: expected one of {}", options.strategy,
+                             fmt::join(harness::strategy_names, ", ")));
   }
   plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
 
@@ -156,23 +170,31 @@ std::string after_impact(const harness::Cause& cause, const std::string& text) {
 }
 
 void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
-  fmt::print("\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before shrinking\n",
-             after_impact(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds, cause.profile, cause.strategy);
+  fmt::print(
+      "\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before "
+      "shrinking\n",
+      after_impact(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
+      cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
-  if (!cause.folder.empty() && cause.rule != harness::endless_run) fmt::print("  {}/{}/report.html\n", folder, cause.folder);
+  if (!cause.folder.empty() && cause.rule != harness::endless_run)
+    fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
 // Returns a text such as ", 3 of 40 probes", or an empty string if the system has no probes.
 std::string probes_text(const harness::Tally& tally) {
   if (tally.probes.empty()) return "";
-  return fmt::format(", {} of {} probes", tally.probes.size() - tally.never_reached().size(), tally.probes.size());
+  return fmt::format(", {} of {} probes", tally.probes.size() - tally.never_reached().size(),
+                     tally.probes.size());
 }
 
-void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder, bool cut_short) {
+void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder,
+                bool cut_short) {
   if (tally.impact.any()) fmt::print("{}\n", tally.headline());
-  fmt::print("{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n", tally.runs, tally.seconds,
-             tally.forked, tally.vacuous, tally.simulated_seconds, tally.states.size(), probes_text(tally));
+  fmt::print(
+      "{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
+      tally.runs, tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds,
+      tally.states.size(), probes_text(tally));
   std::vector<reports::Row> conditions;
   for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
   fmt::print("{}", reports::rows_text(conditions));
@@ -182,14 +204,16 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   if (!missed.empty()) fmt::print("\nnever reached:\n");
   for (const harness::System* system : program.systems) {
     for (const Probe* probe : system->catalog().probes) {
-      if (std::erase(missed, probe->name) > 0) fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
+      if (std::erase(missed, probe->name) > 0)
+        fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
     }
   }
 
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
   const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
-  fmt::print("\n{}: {}/index.html\n", count == 0 && tally.runs == tally.vacuous ? "tested nothing" : found, folder);
+  fmt::print("\n{}: {}/index.html\n",
+             count == 0 && tally.runs == tally.vacuous ? "tested nothing" : found, folder);
 }
 
 std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std::string& folder) {
@@ -197,19 +221,23 @@ std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std
   if (tally.causes.empty() && tally.runs == tally.vacuous)
     return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
   if (tally.causes.empty())
-    return {{.name = "hunt", .status = tally.impact.any() ? Status::affected : Status::passed, .message = tally.headline()}};
+    return {{.name = "hunt",
+             .status = tally.impact.any() ? Status::affected : Status::passed,
+             .message = tally.headline()}};
   std::vector<reports::TestCase> cases;
   for (const harness::Cause& cause : tally.causes) {
-    cases.push_back({.name = cause.symptoms.front(),
-                     .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
-                     .type = cause.rule,
-                     .message = after_impact(cause, cause.sentence),
-                     .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
+    cases.push_back(
+        {.name = cause.symptoms.front(),
+         .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
+         .type = cause.rule,
+         .message = after_impact(cause, cause.sentence),
+         .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
   }
   return cases;
 }
 
-ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally, ExitCode of_error) {
+ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally,
+                       ExitCode of_error) {
   if (!tally) {
     fmt::print(stderr, "{}\n", tally.error().detail);
     return of_error;
@@ -217,10 +245,13 @@ ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>&
   if (options.json) {
     fmt::print("{}", harness::tally_json(*tally));
   } else {
-    print_hunt(options.program, *tally, hunt_folder_of(options), options.first && !tally->causes.empty());
+    print_hunt(options.program, *tally, hunt_folder_of(options),
+               options.first && !tally->causes.empty());
   }
-  const ExitCode verdict = tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
-  return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds, verdict);
+  const ExitCode verdict =
+      tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
+  return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds,
+                 verdict);
 }
 
 Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::Options plan) {
@@ -231,20 +262,25 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
 
   plan.stop = [&] { return interruption.requested(); };
   plan.on_progress = [&](const harness::Tally& tally) -> Result<> {
-    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states{}, {} found", tally.seconds, options.budget,
-                                          tally.states.size(), probes_text(tally), tally.causes.size()));
+    progress.show(tally.runs, fmt::format(", {:.0f} s of {}, {} states{}, {} found", tally.seconds,
+                                          options.budget, tally.states.size(), probes_text(tally),
+                                          tally.causes.size()));
     if (tally.seconds < save_at) return {};
     save_at = tally.seconds + seconds_between_saves;
     return harness::save_tally(folder, tally);
   };
 
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
-    progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run, cause.first_seconds));
+    progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run,
+                             cause.first_seconds));
     save_at = 0;
     if (options.no_reports) return {};
-    const Duration left = plan.budget - std::chrono::duration_cast<Duration>(std::chrono::duration<double>(progress.seconds()));
+    const Duration left = plan.budget - std::chrono::duration_cast<Duration>(
+                                            std::chrono::duration<double>(progress.seconds()));
     harness::InvestigateOptions why{
-        .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min), .jobs = plan.jobs, .stop = plan.stop};
+        .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min),
+        .jobs = plan.jobs,
+        .stop = plan.stop};
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
     };
@@ -264,10 +300,12 @@ ExitCode run_hunt(const HuntOptions& options) {
   if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
   // Check this before the first run, so that the user does not wait for a finding that cannot be
   // saved.
-  if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs)) return ExitCode::usage;
+  if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs))
+    return ExitCode::usage;
   plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)
-    fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options), cause.folder);
+    fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options),
+               cause.folder);
   Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
   if (saved) saved = harness::prepare_folder(plan->corpus);
   if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);
@@ -275,7 +313,8 @@ ExitCode run_hunt(const HuntOptions& options) {
 }
 
 ExitCode merge_hunts(const HuntOptions& options) {
-  return conclude_hunt(options, harness::merge(options.shards, hunt_folder_of(options)), ExitCode::usage);
+  return conclude_hunt(options, harness::merge(options.shards, hunt_folder_of(options)),
+                       ExitCode::usage);
 }
 
 ExitCode list_for_hunt(const HuntOptions& options) {
@@ -288,8 +327,9 @@ ExitCode list_for_hunt(const HuntOptions& options) {
   for (const Probe* probe : (*system)->catalog().probes) add("probes", probe->name, probe->meaning);
   for (const harness::Scenario& profile : harness::built_in_profiles(**system)) {
     add("profiles", profile.name,
-        fmt::format("{} with {} families of faults and {} stated faults", harness::format_duration(profile.duration),
-                    profile.chaos.families.size(), profile.faults.size()));
+        fmt::format("{} with {} families of faults and {} stated faults",
+                    harness::format_duration(profile.duration), profile.chaos.families.size(),
+                    profile.faults.size()));
   }
   table.print();
   return ExitCode::ok;

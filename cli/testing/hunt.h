@@ -1,4 +1,5 @@
-// `faultline hunt`: searches for failures without a scenario from the user. harness/hunt does the work.
+// `faultline hunt`: searches for failures without a scenario from the user. harness/hunt does the
+// work.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,7 @@ struct HuntOptions {
   std::uint64_t seed = 1;
   std::string shard = "1/1";
   unsigned jobs = 1;
-  std::string out;  // If this is empty, the folder is `hunt`, or `hunt-I` for shard I.
+  std::string out;     // If this is empty, the folder is `hunt`, or `hunt-I` for shard I.
   std::string corpus;  // If this is empty, the corpus is stored in `out`.
   bool no_reports = false;
   bool allows_commands = false;

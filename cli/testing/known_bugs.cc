@@ -27,7 +27,7 @@ constexpr std::uint64_t largest_portion = 64;
 struct BugVerdict {
   std::string name;
   std::optional<std::uint64_t> seed;  // The first seed that shows the bug.
-  double seconds = 0;  // The duration of the search.
+  double seconds = 0;                 // The duration of the search.
   std::vector<std::string> seen;      // "lost-write (log checker)"
   std::uint64_t clean_seeds = 0;
   std::vector<std::uint64_t> dirty;  // The seeds that are not valid even without the bug.
@@ -37,17 +37,25 @@ struct BugVerdict {
 
 /// Returns the folder's scenarios, sorted by file name. Each scenario must have exactly one bug.
 /// Errors: any read error; invalid_argument for any other scenario.
-Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program, const std::string& folder) {
-  std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : scenarios_in(program, folder);
+Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program,
+                                                     const std::string& folder) {
+  std::vector<std::string> files =
+      folder.empty() ? std::vector<std::string>() : scenarios_in(program, folder);
   for (const harness::System* system : program.systems) {
-    if (system->catalog().scenarios.empty()) continue;  // Skip a system without scenarios, because its prefix would select the first system's scenarios again.
+    // Skip a system without scenarios, because its prefix would select the first system's scenarios
+    // again.
+    if (system->catalog().scenarios.empty()) continue;
     const std::string prefix = std::string(system->catalog().scenario_folder) + "known-bugs/";
-    if (folder.empty()) std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
+    if (folder.empty())
+      std::ranges::copy(built_in_names(program, prefix), std::back_inserter(files));
   }
 
   if (files.empty() && folder.empty())
-    return Error(Errc::not_found, "this program has no scenarios of known bugs built in; name their folder with --folder");
-  if (files.empty()) return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
+    return Error(
+        Errc::not_found,
+        "this program has no scenarios of known bugs built in; name their folder with --folder");
+  if (files.empty())
+    return Error(Errc::not_found, "--folder " + folder + ": expected a folder with scenarios");
 
   std::vector<harness::Scenario> scenarios;
   for (const std::string& file : files) {
@@ -60,7 +68,8 @@ Result<std::vector<harness::Scenario>> bug_scenarios(const TestProgram& program,
   return scenarios;
 }
 
-/// Keeps the scenarios of the bugs in `only`. Errors: invalid_argument, with a suggestion for a name that has no scenario.
+/// Keeps the scenarios of the bugs in `only`. Errors: invalid_argument, with a suggestion for a
+/// name that has no scenario.
 Result<> choose(std::vector<harness::Scenario>& scenarios, const std::vector<std::string>& only) {
   if (only.empty()) return {};
   std::vector<std::string_view> known;
@@ -68,11 +77,14 @@ Result<> choose(std::vector<harness::Scenario>& scenarios, const std::vector<std
   for (const std::string& name : only) {
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
     const std::string_view closest = closest_word(name, known);
-    return Error(Errc::invalid_argument, closest.empty() ? fmt::format("--only {}: there are {}", name, fmt::join(known, ", "))
-                                                         : fmt::format("--only {}: did you mean '{}'?", name, closest));
+    return Error(Errc::invalid_argument,
+                 closest.empty()
+                     ? fmt::format("--only {}: there are {}", name, fmt::join(known, ", "))
+                     : fmt::format("--only {}: did you mean '{}'?", name, closest));
   }
-  std::erase_if(scenarios,
-                [&](const harness::Scenario& scenario) { return std::ranges::count(only, scenario.bugs.front()) == 0; });
+  std::erase_if(scenarios, [&](const harness::Scenario& scenario) {
+    return std::ranges::count(only, scenario.bugs.front()) == 0;
+  });
   return {};
 }
 
@@ -89,7 +101,8 @@ class BugTester {
     verdict.clean_seeds = options_.clean;
     if (options_.clean == 0) return verdict;
     for (const harness::SeedReport& report : run(without, {1, options_.clean})) {
-      const bool valid = report.crash.empty() && report.outcome == harness::SeedReport::Outcome::valid;
+      const bool valid =
+          report.crash.empty() && report.outcome == harness::SeedReport::Outcome::valid;
       if (!valid) verdict.dirty.push_back(report.seed);
     }
     return verdict;
@@ -99,44 +112,56 @@ class BugTester {
   void hunt(const harness::Scenario& scenario, BugVerdict& verdict) const {
     const auto started = std::chrono::steady_clock::now();
     std::uint64_t portion = first_portion;
-    for (std::uint64_t first = options_.seeds.first; first <= options_.seeds.last && !verdict.seed; first += portion) {
-      portion = first == options_.seeds.first ? first_portion : std::min(portion * 2, largest_portion);
-      for (const harness::SeedReport& report : run(scenario, {first, std::min(first + portion - 1, options_.seeds.last)})) {
+    for (std::uint64_t first = options_.seeds.first; first <= options_.seeds.last && !verdict.seed;
+         first += portion) {
+      portion =
+          first == options_.seeds.first ? first_portion : std::min(portion * 2, largest_portion);
+      for (const harness::SeedReport& report :
+           run(scenario, {first, std::min(first + portion - 1, options_.seeds.last)})) {
         if (!report.failed(scenario.expect.finding)) continue;
         verdict.seed = report.seed;
         verdict.seen = sightings(report);
         break;
       }
     }
-    verdict.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
+    verdict.seconds =
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
   }
 
   static std::vector<std::string> sightings(const harness::SeedReport& report) {
     std::vector<std::string> seen;
     for (const checkers::AnomalyCount& count : report.counts) {
-      if (count.failure) seen.push_back(fmt::format("{} ({})", count.anomaly, checkers::rule_of(count.anomaly).checker));
+      if (count.failure)
+        seen.push_back(
+            fmt::format("{} ({})", count.anomaly, checkers::rule_of(count.anomaly).checker));
     }
     return seen;
   }
 
   /// Returns the reports in seed order. If a seed's process died, its report says how.
-  std::vector<harness::SeedReport> run(const harness::Scenario& scenario, harness::SeedRange seeds) const {
+  std::vector<harness::SeedReport> run(const harness::Scenario& scenario,
+                                       harness::SeedRange seeds) const {
     std::vector<harness::SeedReport> reports;
     const auto work = [&](std::uint64_t seed) {
       return harness::to_json(harness::report_of(harness::run_scenario(scenario, seed)));
     };
     harness::run_in_workers(
         seeds, jobs_, work,
-        {.on_result = [&](std::uint64_t,
-                          const std::string& response) { reports.push_back(harness::seed_report_from_json(response)); },
-         .on_crash = [&](std::uint64_t seed,
-                         std::string how) { reports.push_back(harness::report_of_crash(seed, std::move(how))); },
+        {.on_result =
+             [&](std::uint64_t, const std::string& response) {
+               reports.push_back(harness::seed_report_from_json(response));
+             },
+         .on_crash =
+             [&](std::uint64_t seed, std::string how) {
+               reports.push_back(harness::report_of_crash(seed, std::move(how)));
+             },
          .on_tick = [] {},
          // A known bug is likely to fail an assertion. Without a bug, a failed assertion must be
          // shown.
          .quiet = !scenario.bugs.empty()});
-    std::sort(reports.begin(), reports.end(),
-              [](const harness::SeedReport& a, const harness::SeedReport& b) { return a.seed < b.seed; });
+    std::sort(
+        reports.begin(), reports.end(),
+        [](const harness::SeedReport& a, const harness::SeedReport& b) { return a.seed < b.seed; });
     return reports;
   }
 
@@ -146,14 +171,16 @@ class BugTester {
 
 std::string clean_text(const BugVerdict& verdict) {
   if (!verdict.dirty.empty())
-    return fmt::format("{} of {} NOT valid, seed {} first", verdict.dirty.size(), verdict.clean_seeds, verdict.dirty.front());
+    return fmt::format("{} of {} NOT valid, seed {} first", verdict.dirty.size(),
+                       verdict.clean_seeds, verdict.dirty.front());
   return fmt::format("{} valid", verdict.clean_seeds);
 }
 
 void print(const BugVerdict& verdict, std::uint64_t hunted) {
-  const std::string seed = verdict.seed ? std::to_string(*verdict.seed) : fmt::format("NOT in {}", hunted);
-  std::printf("%s", fmt::format("{:<32}{:>12}{:>10.1f}  {:<24}{}\n", verdict.name, seed, verdict.seconds, clean_text(verdict),
-                                fmt::join(verdict.seen, ", "))
+  const std::string seed =
+      verdict.seed ? std::to_string(*verdict.seed) : fmt::format("NOT in {}", hunted);
+  std::printf("%s", fmt::format("{:<32}{:>12}{:>10.1f}  {:<24}{}\n", verdict.name, seed,
+                                verdict.seconds, clean_text(verdict), fmt::join(verdict.seen, ", "))
                         .c_str());
   std::fflush(stdout);
 }
@@ -170,12 +197,14 @@ nlohmann::ordered_json json_of(const BugVerdict& verdict) {
 
 void list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
   std::vector<const Bug*> bugs;
-  for (const harness::System* system : program.systems) std::ranges::copy(system->catalog().bugs, std::back_inserter(bugs));
+  for (const harness::System* system : program.systems)
+    std::ranges::copy(system->catalog().bugs, std::back_inserter(bugs));
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
   for (const Bug* known : bugs) {
     if (!options.only.empty() && std::ranges::count(options.only, known->name) == 0) continue;
     json.push_back({{"bug", known->name}, {"mistake", known->mistake}, {"rule", known->rule}});
-    if (!options.json) fmt::print("{}\n  mistake: {}\n  rule:    {}\n", known->name, known->mistake, known->rule);
+    if (!options.json)
+      fmt::print("{}\n  mistake: {}\n  rule:    {}\n", known->name, known->mistake, known->rule);
   }
   if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
 }
@@ -185,7 +214,8 @@ void list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
 ExitCode known_bugs(const KnownBugsOptions& options) {
   TestProgram program = options.program;
   if (!options.system.empty()) {
-    const Result<const harness::System*> named = harness::system_named(program.systems, options.system);
+    const Result<const harness::System*> named =
+        harness::system_named(program.systems, options.system);
     if (!named) {
       fmt::print(stderr, "--system: {}\n", named.error().detail);
       return ExitCode::usage;
@@ -200,7 +230,8 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
 
   Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(program, options.folder);
   if (scenarios) {
-    if (Result<> chosen = choose(*scenarios, options.only); !chosen) scenarios = std::move(chosen).error();
+    if (Result<> chosen = choose(*scenarios, options.only); !chosen)
+      scenarios = std::move(chosen).error();
   }
   if (!scenarios) {
     std::fprintf(stderr, "%s\n", scenarios.error().detail.c_str());
@@ -210,8 +241,9 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
   const BugTester tester(options);
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
   if (!options.json) {
-    std::printf(
-        "%s", fmt::format("{:<32}{:>12}{:>10}  {:<24}{}\n", "bug", "found in seed", "seconds", "without it", "seen as").c_str());
+    std::printf("%s", fmt::format("{:<32}{:>12}{:>10}  {:<24}{}\n", "bug", "found in seed",
+                                  "seconds", "without it", "seen as")
+                          .c_str());
   }
 
   std::size_t passed = 0;

@@ -14,8 +14,8 @@ namespace faultline::cli {
 
 struct KnownBugsOptions {
   TestProgram program;
-  std::string system;                 // Empty means all of the program's systems.
-  std::string folder;                 // Holds a scenario for each bug. Empty means the built-in scenarios.
+  std::string system;  // Empty means all of the program's systems.
+  std::string folder;  // Holds a scenario for each bug. Empty means the built-in scenarios.
   harness::SeedRange seeds{1, 1000};  // The search for a bug tries at most these seeds.
   std::uint64_t clean = 20;           // The number of seeds to run without the bug.
   std::vector<std::string> only;  // The names of the bugs to test. An empty list means all bugs.

@@ -18,18 +18,24 @@ namespace {
 
 // Adds a hidden option that only fails with an error that gives the option's new name.
 void add_renamed_option(CLI::App& sub, const std::string& old_name, const std::string& new_name) {
-  const auto refuse = [=](const std::string&) { throw CLI::ValidationError(old_name, "this option is now called " + new_name); };
+  const auto refuse = [=](const std::string&) {
+    throw CLI::ValidationError(old_name, "this option is now called " + new_name);
+  };
   sub.add_option_function<std::string>(old_name, refuse)->group("");
 }
 
 // Adds the options that modify the scenario from the file. Only Kafka scenarios have the key
 // `like`.
-void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings, std::vector<std::string>& bugs) {
+void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings,
+                 std::vector<std::string>& bugs) {
   const std::string heading = "Changes to the scenario";
-  CLI::Option* set = add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")->group(heading);
+  CLI::Option* set =
+      add_set_option(sub, settings, "Change a value of the file: duration=10s, fault[0].at=2s")
+          ->group(heading);
   if (program.systems.front()->catalog().name == "kafka") {
     const auto set_profile = [set](const std::string& name) { set->add_result("like=" + name); };
-    sub.add_option_function<std::string>("--like", set_profile, "The broker to simulate: kafka-4, kafka-3 or faultline")
+    sub.add_option_function<std::string>("--like", set_profile,
+                                         "The broker to simulate: kafka-4, kafka-3 or faultline")
         ->trigger_on_parse()
         ->type_name("NAME")
         ->group(heading);
@@ -42,44 +48,64 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
 }
 
 void add_consent(CLI::App& sub, bool& allows_commands) {
-  sub.add_flag(consent_option, allows_commands, "Run the commands that a page or a report's folder names, without asking");
+  sub.add_flag(consent_option, allows_commands,
+               "Run the commands that a page or a report's folder names, without asking");
 }
 
-void add_failure(CLI::App& sub, FailureArgument& failure, const char* help = "A report.html, its folder, or a scenario") {
+void add_failure(CLI::App& sub, FailureArgument& failure,
+                 const char* help = "A report.html, its folder, or a scenario") {
   sub.add_option("FAILURE", failure.path, help)->required();
   sub.add_option_function<std::uint64_t>(
-         "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; }, "The seed of a scenario; default: 1")
+         "--seed", [&](const std::uint64_t& seed) { failure.seed = seed; },
+         "The seed of a scenario; default: 1")
       ->type_name("N");
   add_consent(sub, failure.allows_commands);
   add_changes(sub, failure.program, failure.settings, failure.bugs);
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("run", "Run scenarios in the simulator, and check what happens");
+  CLI::App* sub =
+      app.add_subcommand("run", "Run scenarios in the simulator, and check what happens");
   sub->add_option("SCENARIO", options.scenarios,
-                  "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or a report.html to repeat");
-  sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")->excludes("SCENARIO");
-  sub->add_flag("--check-only", options.check_only, "Read the file, say what is wrong with it, and stop");
+                  "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or "
+                  "a report.html to repeat");
+  sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")
+      ->excludes("SCENARIO");
+  sub->add_flag("--check-only", options.check_only,
+                "Read the file, say what is wrong with it, and stop");
   add_consent(*sub, options.allows_commands);
 
-  add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "seed 1, or that of the report");
+  add_seeds_options(
+      *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; },
+      "seed 1, or that of the report");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--twice", options.twice, "Run every seed twice; if the two differ, show the first event that differs");
-  sub->add_flag("--shrink", options.shrink, "Shrink the failure completely, as `shrink` does; default: for a few seconds");
-  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")->excludes("--shrink");
-  set_heading(*sub, "The search", {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
+  sub->add_flag("--twice", options.twice,
+                "Run every seed twice; if the two differ, show the first event that differs");
+  sub->add_flag("--shrink", options.shrink,
+                "Shrink the failure completely, as `shrink` does; default: for a few seconds");
+  sub->add_flag("--no-shrink", options.no_shrink, "Report the failure as it was found")
+      ->excludes("--shrink");
+  set_heading(*sub, "The search",
+              {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
   add_changes(*sub, options.program, options.settings, options.bugs);
 
-  sub->add_flag("--verbose,-v", options.verbose, "Print all metrics, findings and faults; default: what fits one screen");
-  sub->add_flag("--live", options.live, "For one seed: print a line for each change of state, such as a new leader");
-  sub->add_option("--out", options.out, "Folder for the report of the seed that is shown; with several seeds, also for index.html")
+  sub->add_flag("--verbose,-v", options.verbose,
+                "Print all metrics, findings and faults; default: what fits one screen");
+  sub->add_flag("--live", options.live,
+                "For one seed: print a line for each change of state, such as a new leader");
+  sub->add_option(
+         "--out", options.out,
+         "Folder for the report of the seed that is shown; with several seeds, also for index.html")
       ->type_name("DIR");
-  sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")->type_name("FILE");
+  sub->add_option("--trace", options.trace, "File for every event of the run; one seed at a time")
+      ->type_name("FILE");
   set_heading(*sub, "Output", {"--verbose", "--live", "--trace"});
   add_output_options(*sub, options.json, options.ci);
   sub->footer(
-      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing tested, 2 bad usage or file,\n"
-      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 interrupted with no failure so far.");
+      "Exit status: 0 as expected, 1 safety violated, expected finding not found or nothing "
+      "tested, 2 bad usage or file,\n"
+      "3 liveness violated, 4 not deterministic, 5 internal error (a crash among them), 130 "
+      "interrupted with no failure so far.");
   sub->callback([&] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");
     command = [&] { return run(options); };
@@ -87,18 +113,24 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("shrink", "Find the smallest scenario that fails like a seed, and list what the failure needs");
+  CLI::App* sub = app.add_subcommand(
+      "shrink",
+      "Find the smallest scenario that fails like a seed, and list what the failure needs");
   add_failure(*sub, options.failure);
-  sub->add_option("--rule", options.rule, "The failure to preserve: lost-write, crash, not-deterministic; default: the worst")
+  sub->add_option(
+         "--rule", options.rule,
+         "The failure to preserve: lost-write, crash, not-deterministic; default: the worst")
       ->type_name("NAME");
-  sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")->type_name("FILE");
-  CLI::Option* budget =
-      sub->add_option("--budget", options.budget_ns,
-                      "Stop after this time, with the smallest so far (10m); default, or 0s: when it is minimal")
-          ->transform(as_nanoseconds())
-          ->type_name("TIME");
+  sub->add_option("--out", options.out, "Where to write the scenario; default: NAME-seed-N.toml")
+      ->type_name("FILE");
+  CLI::Option* budget = sub->add_option("--budget", options.budget_ns,
+                                        "Stop after this time, with the smallest so far (10m); "
+                                        "default, or 0s: when it is minimal")
+                            ->transform(as_nanoseconds())
+                            ->type_name("TIME");
   add_alias(*sub, "--for", budget);
-  sub->add_option("--tries", options.tries, "Seeds for each smaller scenario, at most: a rare failure needs many")
+  sub->add_option("--tries", options.tries,
+                  "Seeds for each smaller scenario, at most: a rare failure needs many")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
   add_jobs_option(*sub, options.jobs);
@@ -108,25 +140,32 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C stops the search as well, and the smallest scenario so far is written.\n"
-      "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
+      "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, "
+      "5 internal error.");
   sub->callback([&] { command = [&] { return shrink(options); }; });
 }
 
 void add_why(CLI::App& app, WhyOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("why", "Explain a failure: what it needs, when it was decided, which events led to it");
+  CLI::App* sub = app.add_subcommand(
+      "why", "Explain a failure: what it needs, when it was decided, which events led to it");
   add_failure(*sub, options.failure);
-  sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")->type_name("NAME");
+  sub->add_option("--rule", options.rule, "What to explain: lost-write, crash; default: the worst")
+      ->type_name("NAME");
   CLI::Option* budget =
-      sub->add_option("--budget", options.budget_ns, "Stop after this time; 0s: the causal chain only; default: 2m")
+      sub->add_option("--budget", options.budget_ns,
+                      "Stop after this time; 0s: the causal chain only; default: 2m")
           ->transform(as_nanoseconds())
           ->type_name("TIME");
   add_alias(*sub, "--for", budget);
-  sub->add_option("--branches", options.branches, "Runs for each instant, and at least for each part")
+  sub->add_option("--branches", options.branches,
+                  "Runs for each instant, and at least for each part")
       ->check(CLI::Range(1, 999))
       ->capture_default_str();
   add_renamed_option(*sub, "--futures", "--branches");
-  sub->add_flag("--no-shrink", options.no_shrink, "Explain this exact run, and not the smallest one that fails like it");
-  sub->add_option("--out", options.out, "Folder for the report; default: that of FAILURE, if its own run is explained")
+  sub->add_flag("--no-shrink", options.no_shrink,
+                "Explain this exact run, and not the smallest one that fails like it");
+  sub->add_option("--out", options.out,
+                  "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON on stdout");
@@ -135,72 +174,112 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
   set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C ends the experiments, and prints the results so far. Guide: docs/testing/why.md\n"
-      "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or file, 5 internal error.");
+      "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or "
+      "file, 5 internal error.");
   sub->callback([&] { command = [&] { return why(options); }; });
 }
 
 void add_report(CLI::App& app, ReportOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
-  add_failure(*sub, options.failure, "A report.html, its folder, or a scenario; or a folder of such folders");
-  sub->add_option("--format", options.format, "Default: by the extension of --out, else text; for a folder of failures html")
+  CLI::App* sub = app.add_subcommand(
+      "report", "Show a failure as a page, text, JSON, JUnit XML or SVG; index a folder of them");
+  add_failure(*sub, options.failure,
+              "A report.html, its folder, or a scenario; or a folder of such folders");
+  sub->add_option("--format", options.format,
+                  "Default: by the extension of --out, else text; for a folder of failures html")
       ->check(CLI::IsMember({"html", "text", "json", "junit", "svg", "github"}));
-  add_alias(*sub, "-o",
-            sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")->type_name("FILE"));
+  add_alias(
+      *sub, "-o",
+      sub->add_option("--out", options.out, "Default: stdout; index.html goes into its folder")
+          ->type_name("FILE"));
   set_heading(*sub, "Output", {"--format", "--out"});
   sub->footer(
-      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: docs/testing/reports.md");
+      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: "
+      "docs/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
 }
 
 void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("known-bugs", "Enable each known bug, and see whether the checkers find it");
-  sub->add_flag("--list", options.list, "Run nothing: print the name, the mistake and the rule of each bug");
-  add_seeds_options(*sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "up to 1000 for each bug");
-  sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")->capture_default_str();
-  sub->add_option("--only", options.only, "One bug; may be repeated")->type_name("NAME")->allow_extra_args(false);
-  sub->add_option("--system", options.system, "Only the bugs of this system, if the program tests several")->type_name("NAME");
-  sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")->type_name("DIR");
+  CLI::App* sub = app.add_subcommand("known-bugs",
+                                     "Enable each known bug, and see whether the checkers find it");
+  sub->add_flag("--list", options.list,
+                "Run nothing: print the name, the mistake and the rule of each bug");
+  add_seeds_options(
+      *sub, [&](harness::SeedRange seeds) { options.seeds = seeds; }, "up to 1000 for each bug");
+  sub->add_option("--clean", options.clean, "Seeds to run without the bug, which must all be valid")
+      ->capture_default_str();
+  sub->add_option("--only", options.only, "One bug; may be repeated")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+  sub->add_option("--system", options.system,
+                  "Only the bugs of this system, if the program tests several")
+      ->type_name("NAME");
+  sub->add_option("--folder", options.folder, "A scenario for each; default: the built-in ones")
+      ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
   sub->add_flag("--json", options.json, "Report as JSON");
-  sub->footer("Exit status: 0 each bug was found and all runs without it were valid, 1 otherwise, 2 bad usage or file.");
+  sub->footer(
+      "Exit status: 0 each bug was found and all runs without it were valid, 1 otherwise, 2 bad "
+      "usage or file.");
   sub->callback([&] { command = [&] { return known_bugs(options); }; });
 }
 
 void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
-  CLI::App* sub = app.add_subcommand("hunt", "Search for failures in generated scenarios; shrink and report each");
-  sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")->type_name("TIME")->capture_default_str();
-  sub->add_option("--runs", options.runs, "End after this many runs")->type_name("N")->check(CLI::PositiveNumber);
+  CLI::App* sub = app.add_subcommand(
+      "hunt", "Search for failures in generated scenarios; shrink and report each");
+  sub->add_option("--budget", options.budget, "How long: 90s, 10m, 8h")
+      ->type_name("TIME")
+      ->capture_default_str();
+  sub->add_option("--runs", options.runs, "End after this many runs")
+      ->type_name("N")
+      ->check(CLI::PositiveNumber);
   sub->add_flag("--first", options.first, "End with the first finding");
-  sub->add_option("--focus", options.focus, "Hunt in this scenario, or this built-in profile, only; may be repeated")
+  sub->add_option("--focus", options.focus,
+                  "Hunt in this scenario, or this built-in profile, only; may be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
-  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")->capture_default_str();
+  sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
+      ->capture_default_str();
   add_consent(*sub, options.allows_commands);
   add_changes(*sub, options.program, options.settings, options.bugs);
-  sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")->capture_default_str();
-  sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")->type_name("I/N");
+  sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")
+      ->capture_default_str();
+  sub->add_option("--shard", options.shard, "Be one of N independent hunts, for hunt merge")
+      ->type_name("I/N");
   add_jobs_option(*sub, options.jobs);
-  sub->add_option("--corpus", options.corpus, "Where scenarios that reached new states are kept [OUT/corpus]")->type_name("DIR");
-  sub->add_flag("--no-reports", options.no_reports, "Only count findings: do not shrink them, and write no page");
+  sub->add_option("--corpus", options.corpus,
+                  "Where scenarios that reached new states are kept [OUT/corpus]")
+      ->type_name("DIR");
+  sub->add_flag("--no-reports", options.no_reports,
+                "Only count findings: do not shrink them, and write no page");
 
   CLI::App* merge = sub->add_subcommand("merge", "Merge the folders of several hunts");
   merge->add_option("DIR", options.shards, "The --out folder of each hunt")->required();
   for (CLI::App* each : {sub, merge}) {
-    each->add_option("--out", options.out, "The folder for findings and their index [hunt; for a shard hunt-I]")->type_name("DIR");
+    each->add_option("--out", options.out,
+                     "The folder for findings and their index [hunt; for a shard hunt-I]")
+        ->type_name("DIR");
     add_output_options(*each, options.json, options.ci);
     each->footer(
-        "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or file, 5 internal error.");
+        "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or "
+        "file, 5 internal error.");
   }
 
-  set_heading(*sub, "The search", {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
+  set_heading(
+      *sub, "The search",
+      {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
   set_heading(*sub, "Output", {"--corpus", "--no-reports"});
 
-  CLI::App* list = sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
+  CLI::App* list =
+      sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");
   for (CLI::App* each : {sub, list}) {
-    each->add_option("--system", options.system, "Which system, if the program tests several; default: that of --focus or --bug")
+    each->add_option(
+            "--system", options.system,
+            "Which system, if the program tests several; default: that of --focus or --bug")
         ->type_name("NAME");
   }
-  list->add_option("WHAT", options.listed)->required()->check(CLI::IsMember({"profiles", "probes"}));
+  list->add_option("WHAT", options.listed)
+      ->required()
+      ->check(CLI::IsMember({"profiles", "probes"}));
 
   sub->require_subcommand(0, 1);
   sub->callback([&, merge, list] {
@@ -213,7 +292,8 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
 
 }  // namespace
 
-void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<const harness::System*>& systems) {
+void add_testing_commands(CLI::App& app, CommandLine& line,
+                          const std::vector<const harness::System*>& systems) {
   auto& run_options = line.keep<RunOptions>();
   auto& shrink_options = line.keep<ShrinkOptions>();
   auto& why_options = line.keep<WhyOptions>();
@@ -222,7 +302,8 @@ void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<co
   auto& known_bugs_options = line.keep<KnownBugsOptions>();
   const TestProgram program{line.program, systems};
   run_options.program = hunt_options.program = known_bugs_options.program = program;
-  shrink_options.failure.program = why_options.failure.program = report_options.failure.program = program;
+  shrink_options.failure.program = why_options.failure.program = report_options.failure.program =
+      program;
   add_run(app, run_options, line.command);
   add_shrink(app, shrink_options, line.command);
   add_why(app, why_options, line.command);

@@ -6,6 +6,7 @@
 
 namespace faultline::cli {
 
-void add_testing_commands(CLI::App& app, CommandLine& line, const std::vector<const harness::System*>& systems);
+void add_testing_commands(CLI::App& app, CommandLine& line,
+                          const std::vector<const harness::System*>& systems);
 
 }  // namespace faultline::cli

@@ -35,15 +35,19 @@ Result<std::string> page_of(const FailureArgument& argument) {
   if (reports::is_html(input.text) && !names_a_run(argument)) return std::move(input.text);
   const harness::Failure failure = TRY(load_failure(argument));
   std::string folder = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
-  if (::mkdtemp(folder.data()) == nullptr) return Error(Errc::io_error, folder + ": cannot be made");
-  const Result<harness::Failure> written = harness::investigate(failure, {.out = folder, .must_fail = false});
-  Result<std::string> page = written ? harness::load_text(folder + "/report.html") : written.error();
+  if (::mkdtemp(folder.data()) == nullptr)
+    return Error(Errc::io_error, folder + ": cannot be made");
+  const Result<harness::Failure> written =
+      harness::investigate(failure, {.out = folder, .must_fail = false});
+  Result<std::string> page =
+      written ? harness::load_text(folder + "/report.html") : written.error();
   std::filesystem::remove_all(folder);
   return page;
 }
 
 std::string for_ci(const std::string& format, const std::vector<reports::TestCase>& cases) {
-  return format == "junit" ? reports::junit_xml("faultline", cases) : reports::github_annotations("faultline", cases);
+  return format == "junit" ? reports::junit_xml("faultline", cases)
+                           : reports::github_annotations("faultline", cases);
 }
 
 Result<std::string> single_report(const ReportOptions& options) {
@@ -62,10 +66,13 @@ Result<std::string> index_report(const ReportOptions& options) {
   const std::filesystem::path folder = options.failure.path;
   const std::string format = report_format(options, "html");
   if (format == "svg" || names_a_run(options.failure))
-    return Error(Errc::invalid_argument, folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
+    return Error(
+        Errc::invalid_argument,
+        folder.string() + " has no report.html: svg, --seed, --set and --bug need one failure");
 
   if (format == "html") {
-    if (!options.out.empty()) return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
+    if (!options.out.empty())
+      return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
     TRY(harness::write_index(folder));
     return (folder / "index.html").string() + "\n";
   }
@@ -75,8 +82,8 @@ Result<std::string> index_report(const ReportOptions& options) {
   std::vector<std::string> objects;
   std::vector<reports::TestCase> cases;
   for (const auto& [path, summary] : entries) {
-    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(), verdict_text(summary.verdict, summary.impact),
-                         summary.headline);
+    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(),
+                         verdict_text(summary.verdict, summary.impact), summary.headline);
     objects.push_back(summary_json(summary));
     cases.push_back(test_case_of(summary));
     cases.back().name = path;
@@ -88,10 +95,13 @@ Result<std::string> index_report(const ReportOptions& options) {
 
 Result<> write_report(const ReportOptions& options) {
   const std::string& path = options.failure.path;
-  const bool many = std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
+  const bool many =
+      std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
   std::string text = TRY(many ? index_report(options) : single_report(options));
   // With control characters a page could hide a part of its command in the terminal.
-  std::ranges::replace_if(text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; }, ' ');
+  std::ranges::replace_if(
+      text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; },
+      ' ');
 
   if (!options.out.empty()) return harness::save_named_output(options.out, text);
   fmt::print("{}", text);

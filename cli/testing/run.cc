@@ -37,7 +37,7 @@ namespace {
 
 // One scenario of the command line.
 struct RunInput {
-  std::string file;  // The file name as the user gave it.
+  std::string file;          // The file name as the user gave it.
   harness::Failure failure;  // The scenario, and any information about its run from a report page.
   harness::SeedRange seeds;
 };
@@ -57,7 +57,8 @@ void print_at_once(const RunOptions& options, const std::string& text) {
   std::fflush(to);
 }
 
-harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
+harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& scenario,
+                            std::uint64_t seed) {
   if (!options.live) return harness::run_scenario(scenario, seed);
   harness::LiveView view;
   const auto show = [&](const harness::Run& run, const harness::Deployment& deployment) {
@@ -69,18 +70,24 @@ harness::RunResult run_seed(const RunOptions& options, const harness::Scenario& 
 }
 
 // Describes where two runs of the seed diverge. Returns an empty string if they are equal.
-std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed, std::uint64_t expected_hash) {
+std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed,
+                          std::uint64_t expected_hash) {
   if (harness::run_scenario(scenario, seed).hash == expected_hash) return {};
   const harness::RunResult first = harness::run_scenario(scenario, seed, {.keep_trace = true});
   const harness::RunResult second = harness::run_scenario(scenario, seed, {.keep_trace = true});
-  const std::optional<sim::Divergence> divergence = sim::first_divergence(first.trace, second.trace);
-  if (!divergence) return "two runs had different hashes, but two more with their events kept were equal";
-  return fmt::format("the first event that differs is number {}:\n  first run:  {}\n  second run: {}", divergence->index,
-                     divergence->first, divergence->second);
+  const std::optional<sim::Divergence> divergence =
+      sim::first_divergence(first.trace, second.trace);
+  if (!divergence)
+    return "two runs had different hashes, but two more with their events kept were equal";
+  return fmt::format(
+      "the first event that differs is number {}:\n  first run:  {}\n  second run: {}",
+      divergence->index, divergence->first, divergence->second);
 }
 
-std::string command_for(const RunOptions& options, const std::string& file, const std::string& seed) {
-  std::string command = shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
+std::string command_for(const RunOptions& options, const std::string& file,
+                        const std::string& seed) {
+  std::string command =
+      shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
   if (options.twice) command += " --twice";
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
   for (const std::string& name : options.bugs) command += " --bug " + shell_quote(name);
@@ -91,22 +98,28 @@ std::string command_for(const RunOptions& options, const std::string& file, std:
   return command_for(options, file, std::to_string(seed));
 }
 
-std::string command_for_terminal(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
-  return command_for(options, input.file, seed) + consent_suffix(input.file, input.failure.scenario);
+std::string command_for_terminal(const RunOptions& options, const RunInput& input,
+                                 std::uint64_t seed) {
+  return command_for(options, input.file, seed) +
+         consent_suffix(input.file, input.failure.scenario);
 }
 
-std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
+std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario,
+                            std::uint64_t seed) {
   return options.out + "/" + scenario.name + "-seed-" + std::to_string(seed);
 }
 
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
 // --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
-harness::Failure failure_to_show(const RunOptions& options, const RunInput& input, const harness::SeedReport& report,
-                                 bool interrupted) {
+harness::Failure failure_to_show(const RunOptions& options, const RunInput& input,
+                                 const harness::SeedReport& report, bool interrupted) {
   using enum harness::InvestigateOptions::Shrinking;
   harness::Failure failure = input.failure;
   if (report.seed != failure.seed)
-    failure = {.scenario = failure.scenario, .seed = report.seed, .program = failure.program, .settings = failure.settings};
+    failure = {.scenario = failure.scenario,
+               .seed = report.seed,
+               .program = failure.program,
+               .settings = failure.settings};
   failure.command = command_for(options, input.file, report.seed);
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
 
@@ -118,9 +131,11 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   // A user who runs a page, or the explicit scenario of an artifact, wants to see exactly that run.
   // A tolerated loss is not shrunk either.
   const harness::Scenario& scenario = failure.scenario;
-  const bool repeats = !failure.build.empty() ||
-                       (scenario.chaos.families.empty() && report.failed(scenario.expect.finding) && options.out.empty());
-  const bool tolerated = report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
+  const bool repeats =
+      !failure.build.empty() || (scenario.chaos.families.empty() &&
+                                 report.failed(scenario.expect.finding) && options.out.empty());
+  const bool tolerated =
+      report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
   const bool stays_unshrunk = repeats || tolerated || killed || options.no_shrink;
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
@@ -156,16 +171,21 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
 }
 
 // A seed reproduces a run only with the same code.
-std::vector<reports::Row> comparison_with_page(const harness::Failure& page, const harness::SeedReport& report) {
+std::vector<reports::Row> comparison_with_page(const harness::Failure& page,
+                                               const harness::SeedReport& report) {
   if (page.hash == fmt::format("0x{:016x}", report.hash))
-    return {{"page", fmt::format("this is the run of the page, event for event (hash {})", page.hash)}};
+    return {
+        {"page", fmt::format("this is the run of the page, event for event (hash {})", page.hash)}};
   return {{"page", "this is NOT the run of the page, which is of " + page.build},
           {"this program", std::string(reports::assets::build)}};
 }
 
-ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario, std::uint64_t seed) {
-  const Result<> written = harness::in_own_process(
-      [&] { return harness::write_trace(options.trace, harness::run_scenario(scenario, seed, {.keep_trace = true}).trace); });
+ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario,
+                    std::uint64_t seed) {
+  const Result<> written = harness::in_own_process([&] {
+    return harness::write_trace(options.trace,
+                                harness::run_scenario(scenario, seed, {.keep_trace = true}).trace);
+  });
   if (written) return ExitCode::ok;
   std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
   return ExitCode::internal;
@@ -173,32 +193,39 @@ ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario
 
 // Reads all scenarios before running any, and reports the errors in all of them. Errors:
 // invalid_argument.
-Result<std::vector<RunInput>> load_inputs(const RunOptions& options, const std::vector<FailureArgument>& files) {
+Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
+                                          const std::vector<FailureArgument>& files) {
   const std::optional<harness::SeedRange>& seeds = options.seeds;
   if (const bool several_seeds = seeds && seeds->size() > 1; several_seeds || files.size() > 1) {
-    const std::string advice = several_seeds ? ": one seed at a time, as in --seed 7" : ": one scenario at a time";
-    if (!options.trace.empty()) return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
+    const std::string advice =
+        several_seeds ? ": one seed at a time, as in --seed 7" : ": one scenario at a time";
+    if (!options.trace.empty())
+      return Error(Errc::invalid_argument, "--trace " + options.trace + advice);
     if (options.live) return Error(Errc::invalid_argument, "--live" + advice);
   }
 
   std::vector<RunInput> inputs;
   std::vector<std::string> problems;
   for (const FailureArgument& file : files) {
-    const Result<harness::Failure> input = options.check_only ? read_failure(file) : load_failure(file);
+    const Result<harness::Failure> input =
+        options.check_only ? read_failure(file) : load_failure(file);
     if (input) {
-      inputs.push_back({file.path, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
+      inputs.push_back(
+          {file.path, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
     } else {
       problems.push_back(input.error().detail);
     }
   }
 
-  if (!problems.empty()) return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
+  if (!problems.empty())
+    return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
   return inputs;
 }
 
 // If `interruption` is set, Ctrl-C only stops the seeds. Prints a message and returns nullopt if
 // not all seeds could be run.
-std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input, std::optional<Interruption>& interruption) {
+std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input,
+                                   std::optional<Interruption>& interruption) {
   const harness::Scenario& scenario = input.failure.scenario;
   RunTotals totals{harness::Campaign(scenario)};
   harness::Campaign& campaign = totals.campaign;
@@ -211,8 +238,14 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
 
   const bool started = harness::run_in_workers(
       input.seeds, options.jobs, work,
-      {.on_result = [&](std::uint64_t, const std::string& response) { campaign.add(harness::seed_report_from_json(response)); },
-       .on_crash = [&](std::uint64_t seed, std::string how) { campaign.add(harness::report_of_crash(seed, std::move(how))); },
+      {.on_result =
+           [&](std::uint64_t, const std::string& response) {
+             campaign.add(harness::seed_report_from_json(response));
+           },
+       .on_crash =
+           [&](std::uint64_t seed, std::string how) {
+             campaign.add(harness::report_of_crash(seed, std::move(how)));
+           },
        .on_tick =
            [&] {
              if (!options.live) progress.show(campaign.size(), campaign.violations());
@@ -226,7 +259,8 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   if (!totals.interrupted) interruption.reset();
 
   if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
-    progress.say(fmt::format("only {} of {} seeds were run: no worker process is available", campaign.size(), input.seeds.size()));
+    progress.say(fmt::format("only {} of {} seeds were run: no worker process is available",
+                             campaign.size(), input.seeds.size()));
     return std::nullopt;
   }
   campaign.interrupt(input.seeds.size() - campaign.size());
@@ -235,8 +269,10 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
 
 bool is_failure(ExitCode code) { return code != ExitCode::ok && code != ExitCode::interrupted; }
 
-// Investigates the seed that is shown, and writes the files that are asked for. `json` gets the results too.
-RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals, nlohmann::ordered_json& json) {
+// Investigates the seed that is shown, and writes the files that are asked for. `json` gets the
+// results too.
+RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                    nlohmann::ordered_json& json) {
   const harness::Campaign& campaign = totals.campaign;
   RunOutput output{.metrics = campaign.rows(totals.seconds)};
   output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
@@ -255,17 +291,24 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {
     const bool is_repeated = *failure.recorded_hash == shown->hash;
     json["repeated"] = is_repeated;
-    if (!is_repeated) output.notes.push_back({"not repeated", "a second run of this seed differed; --twice shows where"});
+    if (!is_repeated)
+      output.notes.push_back(
+          {"not repeated", "a second run of this seed differed; --twice shows where"});
   }
-  if (options.json && !failure.explanation.chain.empty()) json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (!failure.written_to.empty()) output.notes.push_back({"report", failure.written_to + "/report.html"});
+  if (options.json && !failure.explanation.chain.empty())
+    json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
+  if (!failure.written_to.empty())
+    output.notes.push_back({"report", failure.written_to + "/report.html"});
   if (!options.shrink || !failure.shrunk) return output;
 
-  const std::string file =
-      options.out.empty() ? shrunk_file_name(input.failure.scenario, shown->seed) : failure.written_to + "/shrunk.toml";
+  const std::string file = options.out.empty()
+                               ? shrunk_file_name(input.failure.scenario, shown->seed)
+                               : failure.written_to + "/shrunk.toml";
   const Result<ShrunkFile> shrunk =
-      save_shrunk(failure, file, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
-  output.notes.push_back({shrunk ? "shrunk" : "not shrunk", shrunk ? shrunk->file : shrunk.error().detail});
+      save_shrunk(failure, file,
+                  std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+  output.notes.push_back(
+      {shrunk ? "shrunk" : "not shrunk", shrunk ? shrunk->file : shrunk.error().detail});
   if (shrunk) {
     output.details += "\n" + shrunk_text(*shrunk);
     output.command = shrunk->command;
@@ -278,9 +321,12 @@ bool has_campaign_page(const RunOptions& options, const RunInput& input) {
   return !options.out.empty() && input.seeds.size() > 1;
 }
 
-Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals, bool is_one_of_several) {
-  reports::Overview overview = totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED"));
-  if (is_one_of_several) overview.name = input.file;  // Files in different folders may have the same name.
+Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                       bool is_one_of_several) {
+  reports::Overview overview =
+      totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED"));
+  // Files in different folders may have the same name.
+  if (is_one_of_several) overview.name = input.file;
   return harness::save_overview(options.out, overview);
 }
 
@@ -288,11 +334,14 @@ Result<> save_campaign(const RunOptions& options, const RunInput& input, const R
 // page's campaigns.
 reports::Row write_campaign_page(const RunOptions& options, const Result<>& saved) {
   const Result<> written = saved ? harness::write_index(options.out) : saved;
-  return {written ? "campaign" : "no page", written ? options.out + "/index.html" : written.error().detail};
+  return {written ? "campaign" : "no page",
+          written ? options.out + "/index.html" : written.error().detail};
 }
 
-std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInput& input, const harness::Campaign& campaign) {
-  return campaign.test_cases(input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
+std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInput& input,
+                                        const harness::Campaign& campaign) {
+  return campaign.test_cases(
+      input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
 }
 
 ExitCode run_one(const RunOptions& options, const RunInput& input) {
@@ -305,10 +354,12 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
 
   const harness::Campaign& campaign = totals->campaign;
   print_at_once(options, verdict_line(stream_for_people(options), campaign) + "\n");
-  nlohmann::ordered_json json = options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
+  nlohmann::ordered_json json =
+      options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
   RunOutput output = output_of(options, input, *totals, json);
   if (has_campaign_page(options, input))
-    output.notes.push_back(write_campaign_page(options, save_campaign(options, input, *totals, false)));
+    output.notes.push_back(
+        write_campaign_page(options, save_campaign(options, input, *totals, false)));
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + sampled_text(scenario, input.seeds.first));
 
@@ -316,9 +367,12 @@ ExitCode run_one(const RunOptions& options, const RunInput& input) {
   if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
 
   if (!options.trace.empty()) {
-    if (const ExitCode traced = trace_seed(options, scenario, input.seeds.first); traced != ExitCode::ok) return traced;
+    if (const ExitCode traced = trace_seed(options, scenario, input.seeds.first);
+        traced != ExitCode::ok)
+      return traced;
   }
-  return tell_ci(options.ci, scenario.name, cases_of(options, input, campaign), totals->seconds, campaign.exit_code());
+  return tell_ci(options.ci, scenario.name, cases_of(options, input, campaign), totals->seconds,
+                 campaign.exit_code());
 }
 
 // Prints a line for each scenario as soon as it ends. Then prints the total, and the command that
@@ -343,8 +397,10 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     if (!totals) return ExitCode::internal;
 
     const harness::Campaign& campaign = totals->campaign;
-    print_at_once(options, fmt::format("{:<{}}  {}\n", input.file, width, verdict_line(to, campaign)));
-    nlohmann::ordered_json& json = all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
+    print_at_once(options,
+                  fmt::format("{:<{}}  {}\n", input.file, width, verdict_line(to, campaign)));
+    nlohmann::ordered_json& json =
+        all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
     json["file"] = input.file;
     if (options.verbose || options.shrink || !options.out.empty()) {
       const RunOutput output = output_of(options, input, *totals, json);
@@ -352,7 +408,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
     }
 
-    if (has_campaign_page(options, input) && saved) saved = save_campaign(options, input, *totals, true);
+    if (has_campaign_page(options, input) && saved)
+      saved = save_campaign(options, input, *totals, true);
     for (reports::TestCase& test : cases_of(options, input, campaign)) {
       test.name = input.file + ": " + test.name;
       cases.push_back(std::move(test));
@@ -361,7 +418,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     const ExitCode code = campaign.exit_code();
     const harness::SeedReport* shown = campaign.seed_to_show();
     if (is_failure(code) && harness::worse_of(worst, code) != worst)
-      command = command_for_terminal(options, input, shown != nullptr ? shown->seed : input.seeds.first);
+      command =
+          command_for_terminal(options, input, shown != nullptr ? shown->seed : input.seeds.first);
     worst = harness::worse_of(worst, code);
     as_expected += code == ExitCode::ok ? 1 : 0;
     with_loss += campaign.impact().any() ? 1 : 0;
@@ -378,9 +436,12 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
   Colour colour = worst == ExitCode::ok && with_loss == 0 ? Colour::green : Colour::yellow;
   if (is_failure(worst)) colour = Colour::red;
   fmt::print(to, "\n{}{}{}; {:.1f} s\n",
-             coloured(to, colour, fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
-             with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss), interruption ? ", interrupted" : "", seconds);
-  if (!command.empty()) fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
+             coloured(to, colour,
+                      fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
+             with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss),
+             interruption ? ", interrupted" : "", seconds);
+  if (!command.empty())
+    fmt::print(to, "To repeat the worst:\n{}\n", coloured(to, Colour::plain, command));
 
   if (options.json) {
     const nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
@@ -394,15 +455,19 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
 
 // A folder stands for the scenarios below it, unless it is the folder of one report.
 std::vector<FailureArgument> files_to_run(const RunOptions& options) {
-  FailureArgument common{
-      .program = options.program, .settings = options.settings, .bugs = options.bugs, .allows_commands = options.allows_commands};
+  FailureArgument common{.program = options.program,
+                         .settings = options.settings,
+                         .bugs = options.bugs,
+                         .allows_commands = options.allows_commands};
   if (options.seeds) common.seed = options.seeds->first;
 
   std::vector<FailureArgument> files;
   for (const std::string& name : options.scenarios) {
     std::error_code ignored;
-    const bool is_artifact = failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
-    std::vector<std::string> paths = is_artifact ? std::vector<std::string>() : scenarios_in(options.program, name);
+    const bool is_artifact =
+        failure_file(name) != name && std::filesystem::exists(failure_file(name), ignored);
+    std::vector<std::string> paths =
+        is_artifact ? std::vector<std::string>() : scenarios_in(options.program, name);
     common.is_from_folder = !paths.empty();
     if (paths.empty()) paths.push_back(name);
     for (const std::string& path : paths) files.emplace_back(common).path = path;
@@ -433,7 +498,8 @@ ExitCode run(const RunOptions& options) {
   for (const RunInput& input : *inputs) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
-  if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci)) return ExitCode::usage;
+  if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci))
+    return ExitCode::usage;
 
   // The output for a folder always has the same format, however many files the folder holds.
   const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();

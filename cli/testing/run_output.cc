@@ -18,15 +18,19 @@ namespace faultline::cli {
 namespace {
 
 constexpr std::size_t screen_lines = 24;
-constexpr std::size_t row_columns = 84;  // The width that reports::rows_text() allows for a row's text on one line.
+// The width that reports::rows_text() allows for a row's text on one line.
+constexpr std::size_t row_columns = 84;
 
-std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
+std::size_t lines_in(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::count(text, '\n'));
+}
 
 // Cuts a list after an item, so that it fits one line.
 std::string clipped(const std::string& list) {
   if (list.size() <= row_columns) return list;
   const std::size_t comma = list.rfind(", ", row_columns - 5);
-  return comma == std::string::npos ? list.substr(0, list.rfind(' ', row_columns - 4)) + " ..." : list.substr(0, comma) + ", ...";
+  return comma == std::string::npos ? list.substr(0, list.rfind(' ', row_columns - 4)) + " ..."
+                                    : list.substr(0, comma) + ", ...";
 }
 
 // Omits the middle of a long chain, because the first events show the faults and the last events
@@ -43,25 +47,29 @@ std::string shortened(const std::string& cause, std::size_t max_lines) {
   }
 
   std::size_t left_out = 0;
-  for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 2; ++left_out) {
+  for (std::size_t count = lines_in(cause) + 1; count > max_lines && events.size() > 2;
+       ++left_out) {
     const auto middle = events.begin() + static_cast<std::ptrdiff_t>(events.size() / 2);
     count -= lines_in(*middle);
     events.erase(middle);
   }
   if (left_out == 0) return cause;
 
-  events.insert(events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
-                fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
+  events.insert(
+      events.begin() + static_cast<std::ptrdiff_t>((events.size() + 1) / 2),
+      fmt::format("{}... {} more event{}\n", wrapped_line, left_out, left_out == 1 ? "" : "s"));
   return fmt::format("{}", fmt::join(events, ""));
 }
 
 std::string fault_rates(const harness::Scenario& sampled) {
   std::map<std::string_view, int> counts;
-  for (const harness::FaultSpec& fault : sampled.faults) ++counts[harness::info_of(fault.kind).name];
+  for (const harness::FaultSpec& fault : sampled.faults)
+    ++counts[harness::info_of(fault.kind).name];
   std::vector<std::string> rates;
   for (const auto& [kind, count] : counts) {
     const double every = std::chrono::duration<double>(sampled.duration / count).count();
-    rates.push_back(count == 1 ? fmt::format("1 {}", kind) : fmt::format("{} {} (every {:.1f} s)", count, kind, every));
+    rates.push_back(count == 1 ? fmt::format("1 {}", kind)
+                               : fmt::format("{} {} (every {:.1f} s)", count, kind, every));
   }
   return rates.empty() ? "none" : fmt::format("{}", fmt::join(rates, ", "));
 }
@@ -72,7 +80,8 @@ std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
   const ExitCode code = campaign.exit_code();
   Colour colour = Colour::red;
   if (code == ExitCode::ok || code == ExitCode::interrupted)
-    colour = code == ExitCode::ok && campaign.seed_to_show() == nullptr ? Colour::green : Colour::yellow;
+    colour =
+        code == ExitCode::ok && campaign.seed_to_show() == nullptr ? Colour::green : Colour::yellow;
   const harness::Campaign::Verdict verdict = campaign.verdict();
   return coloured(to, colour, verdict.word) + ": " + verdict.metrics;
 }
@@ -85,11 +94,12 @@ std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed) 
   rows.push_back(reports::list_row("clients", topology.clients));
   rows.push_back(reports::list_row("settings", sampled.system->settings_in_words(sampled)));
   rows.push_back({"faults", fault_rates(sampled)});
-  return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, sampled.name, harness::format_duration(sampled.duration),
-                     reports::rows_text(rows));
+  return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, sampled.name,
+                     harness::format_duration(sampled.duration), reports::rows_text(rows));
 }
 
-void RunOutput::show(const harness::Campaign& campaign, const harness::SeedReport& report, const harness::Failure& failure) {
+void RunOutput::show(const harness::Campaign& campaign, const harness::SeedReport& report,
+                     const harness::Failure& failure) {
   if (!report.divergence.empty()) {
     cause = fmt::format("Two runs of seed {} differ: {}\n", report.seed, report.divergence);
   } else if (!failure.explanation.chain.empty()) {
@@ -97,11 +107,15 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
     cause += fmt::format("Why {}:\n{}", failure.rule, reports::chain_text(failure.explanation));
     if (!report.crash.empty()) notes.push_back({"crash", "its process was " + report.crash});
   } else if (const std::string complaint = campaign.complaint(report); !complaint.empty()) {
-    cause = reports::rows_text(std::vector<reports::Row>{{fmt::format("seed {}", report.seed), complaint}});
+    cause = reports::rows_text(
+        std::vector<reports::Row>{{fmt::format("seed {}", report.seed), complaint}});
   }
-  if (!failure.needs.empty()) details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
-  details += fmt::format("\nseed {}:{}\n", report.seed, failure.command.empty() ? " as it was found, before shrinking" : "");
-  if (!report.mask.empty()) details += fmt::format("sampled for this seed: [{}]\n", fmt::join(report.mask, "] ["));
+  if (!failure.needs.empty())
+    details = fmt::format("\nleft after shrinking:\n  {}\n", fmt::join(failure.needs, "\n  "));
+  details += fmt::format("\nseed {}:{}\n", report.seed,
+                         failure.command.empty() ? " as it was found, before shrinking" : "");
+  if (!report.mask.empty())
+    details += fmt::format("sampled for this seed: [{}]\n", fmt::join(report.mask, "] ["));
   details += report.details;
 }
 
@@ -110,12 +124,15 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
   for (const reports::Row& row : metrics) {
     if (verbose || row.brief) rows.push_back({row.label, verbose ? row.text : clipped(row.text)});
   }
-  for (const reports::Row& row : conditions) rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});
+  for (const reports::Row& row : conditions)
+    rows.push_back({row.label, verbose || cause.empty() ? row.text : clipped(row.text)});
   std::string rest = "\n" + reports::rows_text(rows);
-  for (const reports::Row& note : notes) rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
+  for (const reports::Row& note : notes)
+    rest += fmt::format("  {:<12}  {}\n", note.label, note.text);
   if (verbose) rest += details;
   if (!command.empty())
-    rest += fmt::format("\nTo repeat it{}:\n{}\n", verbose ? "" : " (--verbose says more)", coloured(to, Colour::plain, command));
+    rest += fmt::format("\nTo repeat it{}:\n{}\n", verbose ? "" : " (--verbose says more)",
+                        coloured(to, Colour::plain, command));
   const std::size_t taken = std::min(1 + lines_in(rest), screen_lines);
   fmt::print(to, "{}{}", verbose ? cause : shortened(cause, screen_lines - taken), rest);
 }

@@ -24,15 +24,17 @@ std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed);
 /// The output after the first line.
 struct RunOutput {
   std::vector<reports::Row> metrics{};
-  std::vector<reports::Row> conditions{};  // The rows from System::conditions(). They are shortened only to make space for a cause.
-  std::vector<reports::Row> notes{};       // Notes contain file names, so they are never shortened.
+  /// The rows from System::conditions(). They are shortened only to make space for a cause.
+  std::vector<reports::Row> conditions{};
+  std::vector<reports::Row> notes{};  // Notes contain file names, so they are never shortened.
   // The following are about the seed that is shown, and empty if there is none.
   std::string cause{};
   std::string details{};  // The additional text for --verbose.
   std::string command{};
 
   /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.
-  void show(const harness::Campaign& campaign, const harness::SeedReport& report, const harness::Failure& failure);
+  void show(const harness::Campaign& campaign, const harness::SeedReport& report,
+            const harness::Failure& failure);
   void print(std::FILE* to, bool verbose) const;
 };
 

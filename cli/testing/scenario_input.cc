@@ -16,7 +16,9 @@
 namespace faultline::cli {
 namespace {
 
-std::string_view without_ending(std::string_view path) { return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0)); }
+std::string_view without_ending(std::string_view path) {
+  return path.substr(0, path.size() - (path.ends_with(".toml") ? 5 : 0));
+}
 std::string_view without_folder(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
 /// Returns the built-in scenario files, with paths relative to scenarios/.
@@ -24,14 +26,16 @@ std::vector<InputFile> built_in_files(const TestProgram& program) {
   std::vector<InputFile> files;
   for (const harness::System* system : program.systems) {
     for (const harness::ScenarioFile& file : system->catalog().scenarios)
-      files.push_back({std::string(system->catalog().scenario_folder).append(file.path), std::string(file.text)});
+      files.push_back({std::string(system->catalog().scenario_folder).append(file.path),
+                       std::string(file.text)});
   }
   return files;
 }
 
 std::optional<InputFile> built_in_named(const TestProgram& program, std::string_view name) {
   for (InputFile& file : built_in_files(program)) {
-    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path))) return std::move(file);
+    if (name == without_ending(file.path) || name == without_ending(without_folder(file.path)))
+      return std::move(file);
   }
   return std::nullopt;
 }
@@ -43,7 +47,8 @@ std::string hint_for_missing(const TestProgram& program, const std::string& name
   for (const InputFile& file : files) known.push_back(without_ending(without_folder(file.path)));
   const std::string_view wanted = without_ending(without_folder(name));
   const std::string_view closest = closest_word(wanted, known);
-  if (closest.empty()) return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
+  if (closest.empty())
+    return wanted == name && !known.empty() ? "; `run --list` names the built-in scenarios" : "";
   std::string names;
   for (const InputFile& file : files) {
     if (without_ending(without_folder(file.path)) != closest) continue;
@@ -80,8 +85,8 @@ std::vector<std::string> scenarios_in(const TestProgram& program, const std::str
   }
   std::vector<std::string> files;
   using Walk = std::filesystem::recursive_directory_iterator;
-  for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure); entry != Walk();
-       entry.increment(failure)) {
+  for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure);
+       entry != Walk(); entry.increment(failure)) {
     if (entry->path().extension() == ".toml") files.push_back(entry->path().string());
   }
   std::ranges::sort(files);
@@ -92,7 +97,8 @@ void list_built_in_scenarios(const TestProgram& program) {
   constexpr std::size_t columns = 76;
   Table table({"NAME", "WHAT"});
   for (const InputFile& file : built_in_files(program)) {
-    std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2) : "");
+    std::string what(file.text.starts_with("# ") ? file.text.substr(2, file.text.find('\n') - 2)
+                                                 : "");
     if (const std::size_t end = what.find(". "); end != std::string::npos) what.resize(end + 1);
     if (what.size() > columns) what = what.substr(0, what.rfind(' ', columns - 4)) + " ...";
     table.add({std::string(without_ending(file.path)), what});
@@ -101,21 +107,25 @@ void list_built_in_scenarios(const TestProgram& program) {
 }
 
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings, bool allows_commands) {
+                                        std::span<const std::string> settings,
+                                        bool allows_commands) {
   const InputFile input = TRY(read_input(program, file));
   harness::Scenario scenario = TRY(parse_scenario(program, input.text, input.path, settings));
   if (is_part_of_report(file)) TRY(get_consent(file, scenario, allows_commands));
   return scenario;
 }
 
-Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,
+Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text,
+                                         const std::string& file,
                                          std::span<const std::string> settings) {
   const Result<const harness::System*> system = harness::system_of(program.systems, text);
   if (!system) return Error(Errc::invalid_argument, file + ": system: " + system.error().detail);
-  harness::ReadScenario read = harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
+  harness::ReadScenario read =
+      harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
   if (read.problems.empty()) return std::move(read.scenario);
   std::string all;
-  for (const harness::Problem& problem : read.problems) all += (all.empty() ? "" : "\n") + to_string(problem, file);
+  for (const harness::Problem& problem : read.problems)
+    all += (all.empty() ? "" : "\n") + to_string(problem, file);
   return Error(Errc::invalid_argument, all);
 }
 
@@ -132,7 +142,8 @@ Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> name
       std::vector<std::string_view> known;
       for (const Bug* one : catalog.bugs) known.push_back(one->name);
       const std::string closest(closest_word(name, known));
-      const std::string hint = closest.empty() ? "`known-bugs --list` has their names" : "did you mean '" + closest + "'?";
+      const std::string hint = closest.empty() ? "`known-bugs --list` has their names"
+                                               : "did you mean '" + closest + "'?";
       return Error(Errc::invalid_argument, "there is no known bug '" + name + "'; " + hint);
     }
     if (std::ranges::count(scenario.bugs, name) == 0) scenario.bugs.push_back(name);

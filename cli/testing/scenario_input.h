@@ -1,7 +1,7 @@
 // Reads a scenario and reports every problem in it.
 //
-// A scenario is named by its file. If there is no such file, the name may be that of a built-in scenario, with or without its
-// folder: `disk/power-loss` or `power-loss`.
+// A scenario is named by its file. If there is no such file, the name may be that of a built-in
+// scenario, with or without its folder: `disk/power-loss` or `power-loss`.
 #pragma once
 
 #include <span>
@@ -14,12 +14,14 @@
 
 namespace faultline::cli {
 
-/// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as FILE:LINE:COLUMN: what is wrong;
-/// those of get_consent(), if the file is a part of a report.
+/// Errors: not_found, io_error, too_large; invalid_argument with all problems, one a line, as
+/// FILE:LINE:COLUMN: what is wrong; those of get_consent(), if the file is a part of a report.
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings, bool allows_commands);
+                                        std::span<const std::string> settings,
+                                        bool allows_commands);
 /// Like load_scenario(), but takes the `text` of the file. Does not ask for consent.
-Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text, const std::string& file,
+Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text,
+                                         const std::string& file,
                                          std::span<const std::string> settings);
 
 /// Adds the named known bugs to the scenario's bugs. Errors: invalid_argument, with a suggestion

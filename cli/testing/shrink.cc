@@ -29,7 +29,9 @@ constexpr std::size_t line_width = 100;
 std::string needs_text(const harness::Shrunk& shrunk) {
   const std::string head = shrunk.minimal ? "needs all of:" : "may not need all of what is left:";
   const std::string line = fmt::format("{} {}\n", head, fmt::join(shrunk.needs, ", "));
-  return line.size() <= line_width ? line : fmt::format("{}\n  {}\n", head, fmt::join(shrunk.needs, "\n  "));
+  return line.size() <= line_width
+             ? line
+             : fmt::format("{}\n  {}\n", head, fmt::join(shrunk.needs, "\n  "));
 }
 
 std::string failure_text(const harness::Shrunk& shrunk) {
@@ -37,12 +39,14 @@ std::string failure_text(const harness::Shrunk& shrunk) {
 }
 
 Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
-  std::string text = fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
-                                 failure_text(shrunk), needs_text(shrunk));
+  std::string text =
+      fmt::format("'{}', shrunk. Run it with --seed {}: {}\n{}", shrunk.scenario.name, shrunk.seed,
+                  failure_text(shrunk), needs_text(shrunk));
   text.pop_back();
   std::string comment = "# ";
   for (const char c : text) comment += c == '\n' ? std::string("\n# ") : std::string(1, c);
-  return harness::save_named_output(file, comment + "\n\n" + harness::write_scenario(shrunk.scenario));
+  return harness::save_named_output(file,
+                                    comment + "\n\n" + harness::write_scenario(shrunk.scenario));
 }
 
 // Checks the output path before the search, so that the search is not wasted. Errors:
@@ -50,7 +54,8 @@ Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
 Result<> check_out(const ShrinkOptions& options, const std::string& out) {
   std::error_code failure;
   if (options.out.empty() && std::filesystem::equivalent(out, options.failure.path, failure)) {
-    return Error(Errc::invalid_argument, out + " would be overwritten: name another file with --out");
+    return Error(Errc::invalid_argument,
+                 out + " would be overwritten: name another file with --out");
   }
   const std::string folder = std::filesystem::path(out).parent_path().string();
   const bool exists = std::filesystem::exists(out, failure);
@@ -68,10 +73,13 @@ std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t se
   return fmt::format("{}-seed-{}.toml", scenario.name, seed);
 }
 
-Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file, double seconds) {
-  ShrunkFile result{.shrunk = failure.shrunk.value(), .file = file, .command = {}, .seconds = seconds};
+Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file,
+                               double seconds) {
+  ShrunkFile result{
+      .shrunk = failure.shrunk.value(), .file = file, .command = {}, .seconds = seconds};
   TRY(write_shrunk(file, result.shrunk));
-  result.command = fmt::format("{} run {} --seed {}", shell_quote(failure.program), shell_quote(file), failure.seed);
+  result.command = fmt::format("{} run {} --seed {}", shell_quote(failure.program),
+                               shell_quote(file), failure.seed);
   if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
   result.command += consent_suffix(file, result.shrunk.scenario);
   return result;
@@ -84,15 +92,18 @@ std::string shrunk_text(const ShrunkFile& result) {
     text = fmt::format("{}; after shrinking {}\n", impact_text(shrunk.impact_before),
                        shrunk.impact.any() ? impact_text(shrunk.impact) : "none");
   }
-  text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
-                      shrunk.scenario.faults.size(), shrunk.faults_before, shrunk.runs, result.seconds,
-                      shrunk.minimal ? "" : "; stopped before the end", needs_text(shrunk));
+  text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}",
+                      failure_text(shrunk), shrunk.scenario.faults.size(), shrunk.faults_before,
+                      shrunk.runs, result.seconds, shrunk.minimal ? "" : "; stopped before the end",
+                      needs_text(shrunk));
   if (shrunk.minimal) {
-    text += fmt::format("Without any one of them it does not fail with {}.\n",
-                        shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
+    text +=
+        fmt::format("Without any one of them it does not fail with {}.\n",
+                    shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
   }
   text += conditions_text(shrunk.scenario);
-  return text + fmt::format("\n{} is that scenario. To repeat it:\n{}\n", result.file, result.command);
+  return text +
+         fmt::format("\n{} is that scenario. To repeat it:\n{}\n", result.file, result.command);
 }
 
 nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
@@ -121,7 +132,8 @@ ExitCode shrink(const ShrinkOptions& options) {
     return ExitCode::usage;
   }
 
-  const std::string out = options.out.empty() ? shrunk_file_name(failure->scenario, failure->seed) : options.out;
+  const std::string out =
+      options.out.empty() ? shrunk_file_name(failure->scenario, failure->seed) : options.out;
   if (const Result<> writable = check_out(options, out); !writable) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
@@ -132,21 +144,26 @@ ExitCode shrink(const ShrinkOptions& options) {
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
   const Result<harness::Failure> small = investigate_in_terminal(
-      *failure, {.shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
-                 .must_fail = false,
-                 .jobs = options.jobs,
-                 .max_tries = options.tries,
-                 .stop = [&] { return options.budget_ns > 0 && elapsed() > Duration(options.budget_ns); }});
+      *failure,
+      {.shrinking = harness::InvestigateOptions::Shrinking::to_the_end,
+       .must_fail = false,
+       .jobs = options.jobs,
+       .max_tries = options.tries,
+       .stop = [&] { return options.budget_ns > 0 && elapsed() > Duration(options.budget_ns); }});
 
   const Result<ShrunkFile> result =
-      small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count()) : small.error();
+      small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count())
+            : small.error();
   if (!result) {
-    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed), result.error().detail.c_str());
+    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed),
+                 result.error().detail.c_str());
     const Errc code = result.error().code;
-    return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed : ExitCode::internal;
+    return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed
+                                                              : ExitCode::internal;
   }
 
-  std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str() : shrunk_text(*result).c_str());
+  std::printf("%s", options.json ? (reports::json_text(shrunk_json(*result), 2) + "\n").c_str()
+                                 : shrunk_text(*result).c_str());
   return ExitCode::ok;
 }
 

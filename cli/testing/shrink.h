@@ -38,8 +38,10 @@ struct ShrunkFile {
 /// Returns the default file name for the shrunk scenario.
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed);
 
-/// Writes the scenario that was found after `seconds` into `file`. Requires: `failure` was shrunk. Errors: io_error.
-Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file, double seconds);
+/// Writes the scenario that was found after `seconds` into `file`. Requires: `failure` was shrunk.
+/// Errors: io_error.
+Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file,
+                               double seconds);
 
 /// Returns human-readable text. The last line is the command that repeats the failure.
 std::string shrunk_text(const ShrunkFile& result);

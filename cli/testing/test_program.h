@@ -1,4 +1,5 @@
-// TestProgram: the program whose command line is carried out. That is `faultline`, or a user's program (main.h).
+// TestProgram: the program whose command line is carried out. That is `faultline`, or a user's
+// program (main.h).
 #pragma once
 
 #include <string>

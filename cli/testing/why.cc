@@ -26,10 +26,13 @@ ExitCode give_up_why(const std::string& message, ExitCode code) {
 
 }  // namespace
 
-Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options) {
+Result<harness::Failure> investigate_in_terminal(harness::Failure failure,
+                                                 harness::InvestigateOptions options) {
   const Interruption interruption;
   Progress progress("runs");
-  options.on_progress = [&](std::string_view doing, std::uint64_t runs) { progress.show(runs, ", " + std::string(doing)); };
+  options.on_progress = [&](std::string_view doing, std::uint64_t runs) {
+    progress.show(runs, ", " + std::string(doing));
+  };
   options.stop = [&, also = options.stop] { return interruption.requested() || also(); };
   return harness::investigate(std::move(failure), options);
 }
@@ -46,7 +49,8 @@ std::string conditions_text(const harness::Scenario& scenario) {
 }
 
 std::string explained_json(const harness::Failure& failure) {
-  const auto summary = nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
+  const auto summary =
+      nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
   nlohmann::ordered_json json{{"origin", failure.origin},
                               {"needs", failure.needs},
                               {"scenario", harness::write_scenario(failure.scenario)},
@@ -59,7 +63,9 @@ std::string explained_json(const harness::Failure& failure) {
 ExitCode why(const WhyOptions& options) {
   Result<harness::Failure> asked = load_failure(options.failure);
   if (!asked) return give_up_why(asked.error().detail, ExitCode::usage);
-  if (const Result<> ready = options.out.empty() ? Result<>() : harness::prepare_artifact_folder(options.out); !ready)
+  if (const Result<> ready =
+          options.out.empty() ? Result<>() : harness::prepare_artifact_folder(options.out);
+      !ready)
     return give_up_why("--out " + ready.error().detail, ExitCode::usage);
   if (!prepare_runs(asked->scenario)) return ExitCode::usage;
   const std::string page_folder = asked->folder;
@@ -71,14 +77,15 @@ ExitCode why(const WhyOptions& options) {
   // A page that was already shrunk is not shrunk again, because the user is asking about the run
   // that the page shows.
   using enum harness::InvestigateOptions::Shrinking;
-  const Result<harness::Failure> failure =
-      investigate_in_terminal(*asked, {.shrinking = options.no_shrink || !asked->needs.empty() ? none : within_budget,
-                                       .budget = Duration(options.budget_ns),
-                                       .out = options.out,
-                                       .jobs = options.jobs,
-                                       .branches = options.branches});
+  const Result<harness::Failure> failure = investigate_in_terminal(
+      *asked, {.shrinking = options.no_shrink || !asked->needs.empty() ? none : within_budget,
+               .budget = Duration(options.budget_ns),
+               .out = options.out,
+               .jobs = options.jobs,
+               .branches = options.branches});
   if (!failure) {
-    if (failure.error() == Errc::already_exists) return give_up_why(failure.error().detail, ExitCode::usage);
+    if (failure.error() == Errc::already_exists)
+      return give_up_why(failure.error().detail, ExitCode::usage);
     return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
                        failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
   }
@@ -86,18 +93,23 @@ ExitCode why(const WhyOptions& options) {
   if (options.json) {
     fmt::print("{}\n", explained_json(*failure));
   } else {
-    if (const std::optional<checkers::Impact>& impact = failure->impact_as_found; impact && impact->any())
+    if (const std::optional<checkers::Impact>& impact = failure->impact_as_found;
+        impact && impact->any())
       fmt::print("{}\n", impact_text(*impact));
     fmt::print("{}{} experiments with seed {}{}.\n\n{}",
-               explanation.complete && !failure->origin.empty() ? failure->origin + "\n" : origin_text(*failure),
-               explanation.runs, failure->seed, explanation.complete ? "" : "; stopped before the end (--budget)",
+               explanation.complete && !failure->origin.empty() ? failure->origin + "\n"
+                                                                : origin_text(*failure),
+               explanation.runs, failure->seed,
+               explanation.complete ? "" : "; stopped before the end (--budget)",
                reports::explanation_text(explanation));
     fmt::print("{}", conditions_text(failure->scenario));
   }
   if (!failure->written_to.empty()) {
     fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);
   } else if (!page_folder.empty()) {
-    fmt::print(stderr, "\nThe page in {} is unchanged; --out DIR writes a page with this explanation.\n", page_folder);
+    fmt::print(stderr,
+               "\nThe page in {} is unchanged; --out DIR writes a page with this explanation.\n",
+               page_folder);
   }
   return ExitCode::ok;
 }

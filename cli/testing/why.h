@@ -25,7 +25,8 @@ ExitCode why(const WhyOptions& options);
 
 /// Runs harness::investigate() and shows its progress on stderr. Ctrl-C stops it and returns the
 /// results so far. A job count of 0 means one job per core.
-Result<harness::Failure> investigate_in_terminal(harness::Failure failure, harness::InvestigateOptions options);
+Result<harness::Failure> investigate_in_terminal(harness::Failure failure,
+                                                 harness::InvestigateOptions options);
 
 /// Returns an empty line followed by System::conditions(), or nothing if there are no conditions.
 std::string conditions_text(const harness::Scenario& scenario);

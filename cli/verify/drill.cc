@@ -13,7 +13,8 @@ namespace {
 
 class DrillRunner {
  public:
-  DrillRunner(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env)
+  DrillRunner(const VerifyOptions& options, const harness::verify::Plan& plan,
+              ClientSession& session, Env& env)
       : options_(options),
         session_(session),
         env_(env),
@@ -67,8 +68,9 @@ class DrillRunner {
   }
 
   void say(const std::string& text) const {
-    progress_->say(
-        fmt::format("{:7.1f} s  {}", std::chrono::duration<double>(recording_.now().time_since_epoch()).count(), text));
+    progress_->say(fmt::format(
+        "{:7.1f} s  {}", std::chrono::duration<double>(recording_.now().time_since_epoch()).count(),
+        text));
   }
 
   bool give_up(const std::string& reason) {
@@ -79,14 +81,17 @@ class DrillRunner {
 
   std::string advice_on(const std::string& error) const {
     if (error.find("AUTHORIZATION_FAILED") == std::string::npos) return "";
-    return fmt::format("; the user needs rights on names that begin with '{}' (--prefix; docs/broker/verify.md#rights)",
-                       options_.prefix);
+    return fmt::format(
+        "; the user needs rights on names that begin with '{}' (--prefix; "
+        "docs/broker/verify.md#rights)",
+        options_.prefix);
   }
 
   // An earlier verdict could be mistaken for this drill's verdict. A drill that cannot start keeps
   // the earlier results.
   void remove_earlier_results() const {
-    for (const std::string& file : {options_.page_file(), options_.history_file(), options_.fault_log()})
+    for (const std::string& file :
+         {options_.page_file(), options_.history_file(), options_.fault_log()})
       harness::remove_output(file);
   }
 
@@ -98,14 +103,18 @@ class DrillRunner {
       const std::string error = to_string(created.error());
       return give_up("cannot create a topic: " + error + advice_on(error));
     }
-    say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers, *brokers == 1 ? "" : "s"));
+    say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers,
+                    *brokers == 1 ? "" : "s"));
     if (const Result<> started = verification_.start(); !started)
-      return give_up("the load cannot start: " + started.error().detail + advice_on(started.error().detail));
+      return give_up("the load cannot start: " + started.error().detail +
+                     advice_on(started.error().detail));
     remove_earlier_results();
     progress_.emplace(counted_sends);  // The rate is measured from this point.
     say("all clients are running; Ctrl-C ends the load");
-    drill_.topic_settings = verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
-    drill_.topic_settings.insert(verification_.plan().topic_settings.begin(), verification_.plan().topic_settings.end());
+    drill_.topic_settings =
+        verification_.topic_settings({"min.insync.replicas", "unclean.leader.election.enable"});
+    drill_.topic_settings.insert(verification_.plan().topic_settings.begin(),
+                                 verification_.plan().topic_settings.end());
     return true;
   }
 
@@ -122,9 +131,11 @@ class DrillRunner {
         drill_.ending = Drill::Ending::memory_limit;
         return say("the history has reached the limit of --memory");
       }
-      if (!options_.fault.empty() && !drill_.fault && recording_.now() >= Time(Duration(options_.margin_ns))) {
+      if (!options_.fault.empty() && !drill_.fault &&
+          recording_.now() >= Time(Duration(options_.margin_ns))) {
         say("the fault command starts; its output goes to " + options_.fault_log());
-        drill_.fault.emplace(options_.fault, verification_.plan().name, options_.fault_log(), recording_.now());
+        drill_.fault.emplace(options_.fault, verification_.plan().name, options_.fault_log(),
+                             recording_.now());
       }
       fault_runs();
       tell_progress();
@@ -134,16 +145,19 @@ class DrillRunner {
   bool fault_runs() {
     if (!drill_.fault || drill_.fault->end()) return false;
     if (drill_.fault->poll(recording_.now())) return true;
-    say("the fault command " + (drill_.fault->failure().empty() ? "has ended" : drill_.fault->failure()));
+    say("the fault command " +
+        (drill_.fault->failure().empty() ? "has ended" : drill_.fault->failure()));
     return false;
   }
 
   void tell_progress() {
     for (; changes_told_ < recording_.leader_changes.size(); ++changes_told_)
       say(change_text(recording_.leader_changes[changes_told_]));
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(recording_.now().time_since_epoch()).count();
+    const auto seconds =
+        std::chrono::floor<std::chrono::seconds>(recording_.now().time_since_epoch()).count();
     progress_->show(recording_.acknowledged,
-                    fmt::format(", {} waiting, {} failed, after {} s", recording_.waiting, recording_.failed, seconds));
+                    fmt::format(", {} waiting, {} failed, after {} s", recording_.waiting,
+                                recording_.failed, seconds));
   }
 
   void finish() {
@@ -153,10 +167,12 @@ class DrillRunner {
       say("waiting for the fault command to end; Ctrl-C gives up the verdict");
       while (fault_runs() && recording_.sleep(tick)) continue;
     }
-    say(options_.groups || options_.transactions ? "the load has ended; the groups catch up" : "the load has ended");
+    say(options_.groups || options_.transactions ? "the load has ended; the groups catch up"
+                                                 : "the load has ended");
     if (const Result<> caught_up = verification_.let_groups_catch_up(); !caught_up)
-      drill_.backlog =
-          caught_up.error() == Errc::cancelled ? "the wait for the groups was interrupted" : caught_up.error().detail;
+      drill_.backlog = caught_up.error() == Errc::cancelled
+                           ? "the wait for the groups was interrupted"
+                           : caught_up.error().detail;
     say("reading everything once more");
     verification_.stop();
     drill_.final_read = verification_.read_to_end();
@@ -179,7 +195,8 @@ class DrillRunner {
 
 }  // namespace
 
-Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan, ClientSession& session, Env& env) {
+Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan,
+                ClientSession& session, Env& env) {
   return DrillRunner(options, plan, session, env).run();
 }
 

@@ -23,7 +23,8 @@ namespace {
 
 class DrillChecker {
  public:
-  DrillChecker(const VerifyOptions& options, Drill drill) : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
+  DrillChecker(const VerifyOptions& options, Drill drill)
+      : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
 
   Result<DrillReport> run() {
     TRY(check());
@@ -43,7 +44,9 @@ class DrillChecker {
   static constexpr std::size_t log_lines_shown = 3;
   static constexpr std::size_t log_bytes_shown = 500;
 
-  static std::string in_seconds(Duration time) { return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count()); }
+  static std::string in_seconds(Duration time) {
+    return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
+  }
   static std::string in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
   static std::string counted(std::size_t count, const char* noun) {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
@@ -77,7 +80,8 @@ class DrillChecker {
     outcome_.verdict = checkers::check_run_log(drill_.history, promises);
     outcome_.history = std::move(drill_.history);
     outcome_.details = reports::findings_text(outcome_.verdict, &history());
-    if (const std::string reason = doubt(); !reason.empty() && outcome_.verdict.outcome == Outcome::valid) {
+    if (const std::string reason = doubt();
+        !reason.empty() && outcome_.verdict.outcome == Outcome::valid) {
       outcome_.verdict.outcome = Outcome::unknown;
       outcome_.verdict.reason = reason;
     }
@@ -87,19 +91,25 @@ class DrillChecker {
   // Returns the reason why a history without findings still cannot be called valid, or an empty
   // string if it is valid.
   std::string doubt() const {
-    if (!drill_.final_read.unread.empty()) return "the final read failed, so it is unknown whether records are lost";
-    if (drill_.backlog) return *drill_.backlog + ", so it is unknown whether it would get every record";
+    if (!drill_.final_read.unread.empty())
+      return "the final read failed, so it is unknown whether records are lost";
+    if (drill_.backlog)
+      return *drill_.backlog + ", so it is unknown whether it would get every record";
     if (is_cut_short() && !drill_.fault) return "interrupted before the fault command began";
-    if (drill_.ending == Drill::Ending::memory_limit) return "the load ended early; --memory allows more, and --rate needs less";
+    if (drill_.ending == Drill::Ending::memory_limit)
+      return "the load ended early; --memory allows more, and --rate needs less";
     if (!fault_failed()) return "";
-    return "the fault command " + drill_.fault->failure() + ", so the drill may not have taken place";
+    return "the fault command " + drill_.fault->failure() +
+           ", so the drill may not have taken place";
   }
 
   bool is_cut_short() const {
-    return !options_.fault.empty() &&
-           (drill_.fault ? drill_.fault->was_interrupted() : drill_.ending == Drill::Ending::interrupted);
+    return !options_.fault.empty() && (drill_.fault ? drill_.fault->was_interrupted()
+                                                    : drill_.ending == Drill::Ending::interrupted);
   }
-  bool fault_failed() const { return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty(); }
+  bool fault_failed() const {
+    return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty();
+  }
 
   ExitCode exit_code() const {
     if (outcome_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
@@ -108,7 +118,8 @@ class DrillChecker {
   }
 
   std::string check_command() const {
-    std::string command = shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
+    std::string command =
+        shell_quote(options_.program) + " check " + shell_quote(options_.history_file());
     for (const std::string& text : promised()) command += " --guarantee " + shell_quote(text);
     if (tolerates_duplicates()) command += " --tolerate duplicate";
     return command;
@@ -118,27 +129,32 @@ class DrillChecker {
     const checkers::Verdict& verdict = outcome_.verdict;
     if (verdict.impact.any()) return impact_text(verdict.impact);
     if (verdict.outcome == Outcome::unknown) return verdict.reason;
-    if (verdict.outcome == Outcome::invalid) return fmt::format("{}", fmt::join(report_.failures, ", "));
+    if (verdict.outcome == Outcome::invalid)
+      return fmt::format("{}", fmt::join(report_.failures, ", "));
     const std::uint64_t records = verdict.vacuity.acknowledged + verdict.vacuity.sent_acks_0;
-    return fmt::format("all {} {} records were read{}", records, verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged",
+    return fmt::format("all {} {} records were read{}", records,
+                       verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged",
                        is_cut_short() ? ", but the fault command was interrupted" : "");
   }
 
   std::string fault_text() const {
     if (!drill_.fault) return "the command was not started";
     const FaultCommand& fault = *drill_.fault;
-    if (!fault.end()) return fmt::format("the command began at {} and still runs", in_seconds(fault.begin()));
+    if (!fault.end())
+      return fmt::format("the command began at {} and still runs", in_seconds(fault.begin()));
     const std::string ending = fault.was_interrupted() ? "was interrupted" : fault.failure();
-    return fmt::format("the command ran from {} to {}{}{}", in_seconds(fault.begin()), in_seconds(*fault.end()),
-                       ending.empty() ? "" : ", and ", ending);
+    return fmt::format("the command ran from {} to {}{}{}", in_seconds(fault.begin()),
+                       in_seconds(*fault.end()), ending.empty() ? "" : ", and ", ending);
   }
 
   Rows setup_rows() const {
-    std::vector<std::string> topic{plan_.name, counted(static_cast<std::size_t>(plan_.partitions), "partition"),
+    std::vector<std::string> topic{plan_.name,
+                                   counted(static_cast<std::size_t>(plan_.partitions), "partition"),
                                    fmt::format("replication factor {}", plan_.replication_factor)};
     for (const auto& [key, value] : drill_.topic_settings) topic.push_back(key + "=" + value);
-    std::vector<std::string> load{fmt::format("{} sends in {}", drill_.sends, in_seconds(drill_.load_end)),
-                                  "acks=" + options_.acks};
+    std::vector<std::string> load{
+        fmt::format("{} sends in {}", drill_.sends, in_seconds(drill_.load_end)),
+        "acks=" + options_.acks};
     if (plan_.groups) load.emplace_back("a group");
     if (plan_.transactions) load.emplace_back("transactions");
     if (drill_.ending == Drill::Ending::interrupted) load.emplace_back("interrupted");
@@ -150,21 +166,29 @@ class DrillChecker {
   Rows failure_rows() const {
     Rows rows;
     const checkers::Verdict& verdict = outcome_.verdict;
-    if (verdict.outcome == Outcome::unknown && verdict.impact.any()) rows.push_back({"unknown", verdict.reason});
+    if (verdict.outcome == Outcome::unknown && verdict.impact.any())
+      rows.push_back({"unknown", verdict.reason});
     if (const auto& unread = drill_.final_read.unread; !unread.empty()) {
-      rows.push_back({"final read", fmt::format("{} of {} partitions were not read to their end: {}", unread.size(),
-                                                history().partitions.size(), drill_.final_read.last_error)});
+      rows.push_back(
+          {"final read",
+           fmt::format("{} of {} partitions were not read to their end: {}", unread.size(),
+                       history().partitions.size(), drill_.final_read.last_error)});
     }
     if (const auto& trimmed = drill_.final_read.trimmed; !trimmed.empty()) {
-      rows.push_back({"log start", fmt::format("{} partitions no longer begin at offset 0; if retention has deleted their "
-                                               "records, run again with --set retention.ms=-1 --set retention.bytes=-1",
-                                               trimmed.size())});
+      rows.push_back(
+          {"log start",
+           fmt::format("{} partitions no longer begin at offset 0; if retention has deleted their "
+                       "records, run again with --set retention.ms=-1 --set retention.bytes=-1",
+                       trimmed.size())});
     }
 
-    const Result<std::string> log = fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();
-    std::vector<std::string_view> lines = log ? list_items(*log, "\n") : std::vector<std::string_view>();
+    const Result<std::string> log =
+        fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();
+    std::vector<std::string_view> lines =
+        log ? list_items(*log, "\n") : std::vector<std::string_view>();
     std::erase(lines, "");
-    for (const std::string_view line : std::span(lines).last(std::min(lines.size(), log_lines_shown)))
+    for (const std::string_view line :
+         std::span(lines).last(std::min(lines.size(), log_lines_shown)))
       rows.push_back({"fault.log", std::string(line)});
     return rows;
   }
@@ -182,11 +206,14 @@ class DrillChecker {
     const std::vector<harness::verify::Outage> shown = longest_outages();
     Rows rows;
     for (const harness::verify::Outage& outage : shown) {
-      rows.push_back({rows.empty() ? "no writes" : "",
-                      fmt::format("from {} to {}, in {} of {} partitions{}", in_seconds(outage.begin), in_seconds(outage.end),
-                                  outage.partitions, plan_.partitions, outage.ended ? "" : ", until the load ended")});
+      rows.push_back(
+          {rows.empty() ? "no writes" : "",
+           fmt::format("from {} to {}, in {} of {} partitions{}", in_seconds(outage.begin),
+                       in_seconds(outage.end), outage.partitions, plan_.partitions,
+                       outage.ended ? "" : ", until the load ended")});
     }
-    if (outages_.size() > shown.size()) rows.push_back({"", fmt::format("and {} shorter ones", outages_.size() - shown.size())});
+    if (outages_.size() > shown.size())
+      rows.push_back({"", fmt::format("and {} shorter ones", outages_.size() - shown.size())});
     return rows;
   }
 
@@ -196,18 +223,22 @@ class DrillChecker {
     rows.insert(rows.begin() + 1, outages.begin(), outages.end());
     rows.push_back({"leaders", counted(drill_.leader_changes.size(), "change")});
     std::vector<std::string> errors;
-    for (const auto& [kind, count] : drill_.errors) errors.push_back(fmt::format("{} {}", count, kind));
+    for (const auto& [kind, count] : drill_.errors)
+      errors.push_back(fmt::format("{} {}", count, kind));
     rows.push_back(reports::list_row("errors", errors));
     return rows;
   }
 
   std::string text() const {
-    std::string text = verdict_text(to_string(report_.outcome), report_.impact) + ": " + headline() + "\n\n";
+    std::string text =
+        verdict_text(to_string(report_.outcome), report_.impact) + ": " + headline() + "\n\n";
     std::vector<std::string> found;
     for (const checkers::AnomalyCount& entry : outcome_.verdict.counts)
-      found.push_back(fmt::format("{} {}{}", entry.count, entry.anomaly, entry.failure ? "" : " (allowed)"));
+      found.push_back(
+          fmt::format("{} {}{}", entry.count, entry.anomaly, entry.failure ? "" : " (allowed)"));
     const Rows findings = found.empty() ? Rows() : Rows{reports::list_row("found", found)};
-    for (const Rows& rows : {findings, failure_rows(), setup_rows(), experience_rows()}) text += reports::rows_text(rows);
+    for (const Rows& rows : {findings, failure_rows(), setup_rows(), experience_rows()})
+      text += reports::rows_text(rows);
     if (!found.empty()) {
       checkers::Verdict first = outcome_.verdict;
       first.counts.resize(1);
@@ -249,8 +280,9 @@ class DrillChecker {
                                  {"ended", outage.ended}});
     }
     for (const harness::verify::LeaderChange& change : drill_.leader_changes) {
-      json["leader_changes"].push_back(
-          {{"at_ns", in_ns(change.at)}, {"partition", change.partition.partition}, {"leader", change.leader}});
+      json["leader_changes"].push_back({{"at_ns", in_ns(change.at)},
+                                        {"partition", change.partition.partition},
+                                        {"leader", change.leader}});
     }
     for (const harness::verify::Resource& resource : drill_.left)
       json["left_behind"].push_back(Json{{resource.kind, resource.name}});
@@ -264,13 +296,15 @@ class DrillChecker {
     diagram.cycle = finding.cycle;
     diagram.lanes.insert(diagram.lanes.begin(), {cluster_lane});
     for (const harness::verify::LeaderChange& change : drill_.leader_changes)
-      diagram.marks.push_back(
-          {change.at, cluster_lane, reports::Mark::Kind::election, change_text(change), plan_.short_name(change.partition)});
-    diagram.marks.push_back({.at = drill_.load_end, .kind = reports::Mark::Kind::phase, .text = "the load ends"});
+      diagram.marks.push_back({change.at, cluster_lane, reports::Mark::Kind::election,
+                               change_text(change), plan_.short_name(change.partition)});
+    diagram.marks.push_back(
+        {.at = drill_.load_end, .kind = reports::Mark::Kind::phase, .text = "the load ends"});
     // The page only has room for the operations around a few points in time. If there is no
     // finding, it shows the operations around the outages.
     if (finding.witness.empty()) {
-      for (const harness::verify::Outage& outage : longest_outages()) diagram.recorded_around.push_back(outage.begin);
+      for (const harness::verify::Outage& outage : longest_outages())
+        diagram.recorded_around.push_back(outage.begin);
     }
     std::ranges::sort(diagram.marks, {}, &reports::Mark::at);
     return diagram;
@@ -278,17 +312,21 @@ class DrillChecker {
 
   // Returns the operations that show the finding. The fault command and the partition's leader
   // changes are included if they precede the last operation.
-  std::vector<reports::Cause> chain(const reports::Diagram& sampled, const checkers::Finding& finding) const {
+  std::vector<reports::Cause> chain(const reports::Diagram& sampled,
+                                    const checkers::Finding& finding) const {
     using Kind = reports::Cause::Kind;
     std::vector<reports::Cause> links = witness_chain(sampled);
     if (links.empty()) return links;
     links.back().text = reports::finding_text(finding, &history());
     const Time end(links.back().at);
     if (drill_.fault && drill_.fault->begin() < end)
-      links.push_back({Kind::fault, drill_.fault->begin().time_since_epoch(), cluster_lane, "", "the fault command began"});
+      links.push_back({Kind::fault, drill_.fault->begin().time_since_epoch(), cluster_lane, "",
+                       "the fault command began"});
     for (const harness::verify::LeaderChange& change : drill_.leader_changes) {
-      if (change.at < end && plan_.short_name(change.partition) == finding.subject.name && links.size() < links_max)
-        links.push_back({Kind::reaction, change.at.time_since_epoch(), cluster_lane, "", change_text(change)});
+      if (change.at < end && plan_.short_name(change.partition) == finding.subject.name &&
+          links.size() < links_max)
+        links.push_back(
+            {Kind::reaction, change.at.time_since_epoch(), cluster_lane, "", change_text(change)});
     }
     std::ranges::sort(links, {}, &reports::Cause::at);
     return links;
@@ -297,14 +335,17 @@ class DrillChecker {
   std::string page() const {
     const checkers::Verdict& verdict = outcome_.verdict;
     // A loss is shown even if it violates no guarantee.
-    const bool explains = !verdict.findings.empty() && (verdict.findings.front().failure || verdict.impact.any());
-    const auto loss = std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
+    const bool explains =
+        !verdict.findings.empty() && (verdict.findings.front().failure || verdict.impact.any());
+    const auto loss =
+        std::ranges::find_if(verdict.findings, checkers::is_loss, &checkers::Finding::anomaly);
     checkers::Finding finding{};
     if (explains) finding = loss == verdict.findings.end() ? verdict.findings.front() : *loss;
     const reports::Diagram sampled = diagram(finding);
 
     reports::Summary summary{
-        .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"), to_string(plan_.cluster.bootstrap.front())),
+        .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"),
+                            to_string(plan_.cluster.bootstrap.front())),
         .verdict = std::string(to_string(report_.outcome)),
         .headline = headline(),
         .details = outcome_.details,
@@ -336,6 +377,8 @@ class DrillChecker {
 
 }  // namespace
 
-Result<DrillReport> check_drill(const VerifyOptions& options, Drill drill) { return DrillChecker(options, std::move(drill)).run(); }
+Result<DrillReport> check_drill(const VerifyOptions& options, Drill drill) {
+  return DrillChecker(options, std::move(drill)).run();
+}
 
 }  // namespace faultline::cli

@@ -9,12 +9,16 @@
 
 namespace faultline::cli {
 
-FaultCommand::FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now) : begin_(now) {
-  std::signal(SIGCHLD, SIG_DFL);  // If the parent process ignored SIGCHLD, the command's exit status would be discarded.
+FaultCommand::FaultCommand(const std::string& command, const std::string& topic,
+                           const std::string& log, Time now)
+    : begin_(now) {
+  // If the parent process ignored SIGCHLD, the command's exit status would be discarded.
+  std::signal(SIGCHLD, SIG_DFL);
   const Result<> has_log = harness::start_output_log(log);
-  const Result<Process> started = has_log
-                                      ? start_process({"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log)
-                                      : Result<Process>(has_log.error());
+  const Result<Process> started =
+      has_log ? start_process(
+                    {"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log)
+              : Result<Process>(has_log.error());
   if (started) {
     process_ = *started;
   } else {

@@ -1,5 +1,6 @@
-// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no terminal, so that Ctrl-C reaches
-// `verify` alone, and so that a broker which the command has started outlives both.
+// FaultCommand: the process of `verify --fault-command`. It has a session of its own and no
+// terminal, so that Ctrl-C reaches `verify` alone, and so that a broker which the command has
+// started outlives both.
 #pragma once
 
 #include <optional>
@@ -15,7 +16,8 @@ class FaultCommand {
  public:
   /// Runs `command` in the shell and sends its output to the file `log`. A command that cannot be
   /// started counts as ended with a failure.
-  FaultCommand(const std::string& command, const std::string& topic, const std::string& log, Time now);
+  FaultCommand(const std::string& command, const std::string& topic, const std::string& log,
+               Time now);
 
   /// Checks whether the command has ended, and if so records `now` as its end time. Returns:
   /// whether it is still running.

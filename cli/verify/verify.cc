@@ -18,7 +18,8 @@ namespace {
 
 // Closing the terminal ends the drill as Ctrl-C does, unless the drill runs under nohup.
 void treat_hangup_as_interrupt() {
-  if (std::signal(SIGHUP, [](int) { std::raise(SIGTERM); }) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
+  if (std::signal(SIGHUP, [](int) { std::raise(SIGTERM); }) == SIG_IGN)
+    std::signal(SIGHUP, SIG_IGN);
 }
 
 checkers::Acks verified_acks(const VerifyOptions& options) {
@@ -29,13 +30,16 @@ checkers::Acks verified_acks(const VerifyOptions& options) {
 client::GroupProtocol verified_group_protocol(const VerifyOptions& options) {
   using client::GroupProtocol;
   if (options.group_protocol == "classic") return GroupProtocol::classic;
-  return options.group_protocol == "consumer" ? GroupProtocol::consumer : GroupProtocol::cooperative;
+  return options.group_protocol == "consumer" ? GroupProtocol::consumer
+                                              : GroupProtocol::cooperative;
 }
 
-Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const ClientSession& session, const Env& env) {
+Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options,
+                                             const ClientSession& session, const Env& env) {
   constexpr std::uint64_t names = std::uint64_t{1} << 32;
   harness::verify::Plan plan{.cluster = session.cluster(),
-                             .name = fmt::format("{}-{:08x}", options.prefix, env.random.stream("verify.name").below(names)),
+                             .name = fmt::format("{}-{:08x}", options.prefix,
+                                                 env.random.stream("verify.name").below(names)),
                              .partitions = options.partitions,
                              .replication_factor = options.replication_factor,
                              .acks = verified_acks(options),
@@ -60,11 +64,15 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options, const
     GivenPromises given;
     Result<> valid = add_promise(text, given);
     if (valid && !promises_for(sample, given))
-      valid = Error(Errc::invalid_argument, "expected a guarantee that names no group or partition");
+      valid =
+          Error(Errc::invalid_argument, "expected a guarantee that names no group or partition");
     const bool needs_acks = text.starts_with("writes=") || text.starts_with("produce-p99=");
     if (valid && plan.acks == checkers::Acks::none && needs_acks)
-      valid = Error(Errc::invalid_argument, "it cannot be measured with --acks 0, because no write is acknowledged");
-    if (!valid) return Error(Errc::invalid_argument, fmt::format("--guarantee {}: {}", text, valid.error().detail));
+      valid = Error(Errc::invalid_argument,
+                    "it cannot be measured with --acks 0, because no write is acknowledged");
+    if (!valid)
+      return Error(Errc::invalid_argument,
+                   fmt::format("--guarantee {}: {}", text, valid.error().detail));
   }
   return plan;
 }
@@ -79,7 +87,10 @@ Result<> save_history(const std::string& path, const checkers::LogHistory& histo
 /// The first line of `text` is the verdict.
 ExitCode tell_ci_of_drill(const VerifyOptions& options, ExitCode code, const std::string& text) {
   using Status = reports::TestCase::Status;
-  reports::TestCase drill{.name = "drill", .status = Status::error, .message = text.substr(0, text.find('\n')), .details = text};
+  reports::TestCase drill{.name = "drill",
+                          .status = Status::error,
+                          .message = text.substr(0, text.find('\n')),
+                          .details = text};
   if (code == ExitCode::ok) drill.status = Status::passed;
   if (code == ExitCode::invalid) drill.status = Status::failure;
   return tell_ci(options.ci, "verify", std::span(&drill, 1), 0, code);
@@ -87,10 +98,12 @@ ExitCode tell_ci_of_drill(const VerifyOptions& options, ExitCode code, const std
 
 void tell_what_is_left(const Drill& drill) {
   for (const harness::verify::Resource& left : drill.left) {
-    const std::string why = left.error.empty() ? "is kept" : "could not be removed (" + left.error + ")";
-    std::fprintf(
-        stderr, "%s\n",
-        fmt::format("faultline verify: the {0} {1} {2}; `faultline {0} delete` removes it", left.kind, left.name, why).c_str());
+    const std::string why =
+        left.error.empty() ? "is kept" : "could not be removed (" + left.error + ")";
+    std::fprintf(stderr, "%s\n",
+                 fmt::format("faultline verify: the {0} {1} {2}; `faultline {0} delete` removes it",
+                             left.kind, left.name, why)
+                     .c_str());
   }
 }
 
@@ -106,20 +119,24 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
   if (saved) saved = harness::save_output(options.page_file(), report->page);
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);
   if (!saved) static_cast<void>(session.fail(saved.error().detail));
-  return tell_ci_of_drill(options, saved || report->code == ExitCode::invalid ? report->code : ExitCode::internal, report->text);
+  return tell_ci_of_drill(
+      options, saved || report->code == ExitCode::invalid ? report->code : ExitCode::internal,
+      report->text);
 }
 
 }  // namespace
 
 ExitCode verify(const VerifyOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // The topics must be removed even if the progress can no longer be written.
+  // The topics must be removed even if the progress can no longer be written.
+  std::signal(SIGPIPE, SIG_IGN);
   treat_hangup_as_interrupt();
   ClientSession session("verify", options.client);
   Drill drill;
   const ExitCode code = session.run([&](Env& env) {
     const Result<harness::verify::Plan> plan = verify_plan_of(options, session, env);
     if (!plan) return session.usage(plan.error().detail);
-    const Result<> prepared = harness::prepare_folder(options.out, {"report.html", "history.jsonl", "fault.log"});
+    const Result<> prepared =
+        harness::prepare_folder(options.out, {"report.html", "history.jsonl", "fault.log"});
     if (!prepared) return session.usage(prepared.error().detail);
     if (!prepare_ci(options.ci)) return ExitCode::usage;
 
@@ -130,9 +147,12 @@ ExitCode verify(const VerifyOptions& options) {
   tell_what_is_left(drill);
   if (!drill.not_started) return conclude_drill(options, session, std::move(drill));
   if (options.json)
-    std::puts(reports::json_text(nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}}).c_str());
+    std::puts(reports::json_text(
+                  nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}})
+                  .c_str());
   const bool is_interrupted = drill.ending == Drill::Ending::interrupted;
-  return tell_ci_of_drill(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict, *drill.not_started);
+  return tell_ci_of_drill(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict,
+                          *drill.not_started);
 }
 
 }  // namespace faultline::cli

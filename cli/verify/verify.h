@@ -16,7 +16,7 @@ namespace faultline::cli {
 struct VerifyOptions {
   ClientOptions client;
   std::int64_t duration_ns = -1;  // The value is -1 if no duration was given.
-  std::string fault;  // The fault command, or an empty string if there is none.
+  std::string fault;              // The fault command, or an empty string if there is none.
   std::int64_t margin_ns = Duration(5s).count();
   std::int64_t wait_ns = Duration(1min).count();
   bool groups = false;

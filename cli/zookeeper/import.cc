@@ -23,11 +23,12 @@ Result<FilesByZxid> apache_files(std::filesystem::path directory, std::string_vi
   std::error_code error;
   if (std::filesystem::is_directory(directory / "version-2", error)) directory /= "version-2";
   FilesByZxid files;
-  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end; entry.increment(error)) {
+  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
+       entry.increment(error)) {
     const std::string name = entry->path().filename().string();
     if (!name.starts_with(prefix)) continue;
-    if (const auto zxid =
-            integer_value<zookeeper::Zxid>(name.substr(prefix.size(), name.find('.', prefix.size()) - prefix.size()), 16))
+    if (const auto zxid = integer_value<zookeeper::Zxid>(
+            name.substr(prefix.size(), name.find('.', prefix.size()) - prefix.size()), 16))
       files[*zxid] = entry->path().string();
   }
   if (error) return Error(Errc::not_found, directory.string() + ": " + error.message());
@@ -36,18 +37,23 @@ Result<FilesByZxid> apache_files(std::filesystem::path directory, std::string_vi
 
 Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
   const FilesByZxid snapshots = TRY(apache_files(options.from, "snapshot."));
-  const FilesByZxid logs = TRY(apache_files(options.logs.empty() ? options.from : options.logs, "log."));
+  const FilesByZxid logs =
+      TRY(apache_files(options.logs.empty() ? options.from : options.logs, "log."));
   if (logs.empty()) {
-    return Error(Errc::not_found, "there is no transaction log (version-2/log.*) in " +
-                                      (options.logs.empty() ? options.from : options.logs) +
-                                      "; a snapshot alone lacks the latest writes. --logs names ZooKeeper's dataLogDir");
+    return Error(
+        Errc::not_found,
+        "there is no transaction log (version-2/log.*) in " +
+            (options.logs.empty() ? options.from : options.logs) +
+            "; a snapshot alone lacks the latest writes. --logs names ZooKeeper's dataLogDir");
   }
 
   zookeeper::Importer importer;
   for (auto snapshot = snapshots.rbegin(); snapshot != snapshots.rend(); ++snapshot) {
-    const Result<> loaded = importer.load_snapshot(Slice::copy_of(TRY(read_file(snapshot->second))), snapshot->first);
+    const Result<> loaded =
+        importer.load_snapshot(Slice::copy_of(TRY(read_file(snapshot->second))), snapshot->first);
     if (loaded) break;
-    fmt::print(stderr, "faultline zookeeper import: {} is left out, because {}\n", snapshot->second, loaded.error().detail);
+    fmt::print(stderr, "faultline zookeeper import: {} is left out, because {}\n", snapshot->second,
+               loaded.error().detail);
   }
 
   // A log is named after its first transaction. The very first transaction is 0x1 on a standalone
@@ -64,11 +70,14 @@ Result<zookeeper::Importer> read_apache_files(const ImportOptions& options) {
   for (; log != logs.end(); ++log) {
     const Result<> replayed = importer.replay_log(Slice::copy_of(TRY(read_file(log->second))));
     if (!replayed)
-      return Error(Errc::corrupt, log->second + ": " + replayed.error().detail + "; try the files of another server");
+      return Error(Errc::corrupt, log->second + ": " + replayed.error().detail +
+                                      "; try the files of another server");
   }
 
   if (!snapshots.empty() && importer.zxid() < snapshots.rbegin()->first)
-    return Error(Errc::corrupt, "the logs end before the snapshot that was left out; try the files of another server");
+    return Error(
+        Errc::corrupt,
+        "the logs end before the snapshot that was left out; try the files of another server");
   return importer;
 }
 
@@ -76,29 +85,36 @@ Result<> import_files(const ImportOptions& options) {
   zookeeper::Importer importer = TRY(read_apache_files(options));
   const std::int64_t replayed = importer.transactions_replayed();
   const ClusterKey random = sample_key();
-  zookeeper::State state =
-      TRY(std::move(importer).finish(std::string(as_text(random.secret).substr(0, zookeeper::password_bytes))));
+  zookeeper::State state = TRY(std::move(importer).finish(
+      std::string(as_text(random.secret).substr(0, zookeeper::password_bytes))));
 
-  TRY(run_until_signal({.data_directory = options.data, .trace_file = {}}, [&](RealWorld&, Env& env, Event&) -> Result<> {
-    const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
-    return write_import(env, state);
-  }));
+  TRY(run_until_signal({.data_directory = options.data, .trace_file = {}},
+                       [&](RealWorld&, Env& env, Event&) -> Result<> {
+                         const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
+                         return write_import(env, state);
+                       }));
 
   const std::string zxid = zookeeper::hex(state.zxid);
   const std::size_t quotas = state.tree.children_of("/zookeeper/quota").size();
   if (quotas > 0)
-    fmt::print(stderr, "faultline zookeeper import: the znodes below /zookeeper/quota are kept, but quotas are not enforced\n");
+    fmt::print(stderr,
+               "faultline zookeeper import: the znodes below /zookeeper/quota are kept, but quotas "
+               "are not enforced\n");
 
   if (options.json) {
-    const nlohmann::ordered_json json{
-        {"znodes", state.tree.size()}, {"sessions", state.sessions.size()}, {"zxid", zxid}, {"replayed", replayed}};
+    const nlohmann::ordered_json json{{"znodes", state.tree.size()},
+                                      {"sessions", state.sessions.size()},
+                                      {"zxid", zxid},
+                                      {"replayed", replayed}};
     fmt::print("{}\n", reports::json_text(json, 2));
     return {};
   }
 
-  fmt::print("imported {} znodes up to zxid {}, with {} transactions from the logs\n", state.tree.size(), zxid, replayed);
+  fmt::print("imported {} znodes up to zxid {}, with {} transactions from the logs\n",
+             state.tree.size(), zxid, replayed);
   if (!state.sessions.empty())
-    fmt::print("{} sessions cannot be resumed; their ephemeral znodes stay until they expire\n", state.sessions.size());
+    fmt::print("{} sessions cannot be resumed; their ephemeral znodes stay until they expire\n",
+               state.sessions.size());
   return {};
 }
 
@@ -108,8 +124,11 @@ ExitCode import_zookeeper(const ImportOptions& options) {
   const Result<> imported = import_files(options);
   if (imported) return ExitCode::ok;
   const Error error = imported.error();
-  fmt::print(stderr, "faultline zookeeper import: {}\n", error.detail.empty() ? to_string(error) : error.detail);
-  return error == Errc::not_found || error == Errc::already_exists || error == Errc::locked ? ExitCode::usage : ExitCode::failed;
+  fmt::print(stderr, "faultline zookeeper import: {}\n",
+             error.detail.empty() ? to_string(error) : error.detail);
+  return error == Errc::not_found || error == Errc::already_exists || error == Errc::locked
+             ? ExitCode::usage
+             : ExitCode::failed;
 }
 
 }  // namespace faultline::cli

@@ -13,28 +13,48 @@ namespace {
 void add_zookeeper(CLI::App& app, CommandLine& line) {
   auto& options = line.keep<ZooKeeperOptions>();
   auto& import_options = line.keep<ImportOptions>();
-  CLI::App* sub = app.add_subcommand("zookeeper", "Run a server that ZooKeeper's clients can use, until SIGTERM or SIGINT");
-  sub->add_option("--data", options.data, "Its data directory, instead of dataDir; created if it does not exist")->type_name("DIR");
+  CLI::App* sub = app.add_subcommand(
+      "zookeeper", "Run a server that ZooKeeper's clients can use, until SIGTERM or SIGINT");
+  sub->add_option("--data", options.data,
+                  "Its data directory, instead of dataDir; created if it does not exist")
+      ->type_name("DIR");
   sub->add_option("--listen", options.listen,
-                  "The address for clients; default: from the file, or 127.0.0.1:2181. Port 0: any free port")
+                  "The address for clients; default: from the file, or 127.0.0.1:2181. Port 0: any "
+                  "free port")
       ->type_name("HOST:PORT");
-  sub->add_option("--config", options.config, "ZooKeeper's zoo.cfg. With server.N lines, the data directory has a file myid")
+  sub->add_option("--config", options.config,
+                  "ZooKeeper's zoo.cfg. With server.N lines, the data directory has a file myid")
       ->type_name("FILE");
   add_set_option(*sub, options.settings, "Set one key, on top of the file");
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
-  sub->add_option("--log-level", options.log_level, "What goes to stderr: debug, info, notice, warning or error")
+  sub->add_option("--log-level", options.log_level,
+                  "What goes to stderr: debug, info, notice, warning or error")
       ->capture_default_str();
-  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")->capture_default_str();
+  sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")
+      ->capture_default_str();
   sub->footer(
       "Prints a line when it is ready. Guide: docs/zookeeper/tutorial.md\n"
-      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its disk failed or internal error.");
+      "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its "
+      "disk failed or internal error.");
 
-  CLI::App* import = sub->add_subcommand("import", "Take over the znodes of a stopped Apache ZooKeeper, for the first start");
-  import->add_option("FROM,--from", import_options.from, "ZooKeeper's dataDir, which is only read")->required()->type_name("DIR");
-  import->add_option("--logs", import_options.logs, "ZooKeeper's dataLogDir, if it differs from dataDir")->type_name("DIR");
-  import->add_option("--data", import_options.data, "The new data directory; it may be ZooKeeper's dataDir")->required()->type_name("DIR");
+  CLI::App* import = sub->add_subcommand(
+      "import", "Take over the znodes of a stopped Apache ZooKeeper, for the first start");
+  import->add_option("FROM,--from", import_options.from, "ZooKeeper's dataDir, which is only read")
+      ->required()
+      ->type_name("DIR");
+  import
+      ->add_option("--logs", import_options.logs,
+                   "ZooKeeper's dataLogDir, if it differs from dataDir")
+      ->type_name("DIR");
+  import
+      ->add_option("--data", import_options.data,
+                   "The new data directory; it may be ZooKeeper's dataDir")
+      ->required()
+      ->type_name("DIR");
   import->add_flag("--json", import_options.json, "Report as JSON on stdout");
-  import->footer("Exit status: 0 done, 1 the files are damaged or incomplete, or the disk failed, 2 bad usage.");
+  import->footer(
+      "Exit status: 0 done, 1 the files are damaged or incomplete, or the disk failed, 2 bad "
+      "usage.");
   sub->require_subcommand(0, 1);
   sub->callback([&, import] {
     line.command = [&, imports = import->parsed()] {
@@ -46,14 +66,17 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
 void add_znode(CLI::App& app, CommandLine& line) {
   using Action = ZnodeOptions::Action;
   auto& options = line.keep<ZnodeOptions>();
-  CLI::App* sub = app.add_subcommand("znode", "Read, change and watch the znodes of any ZooKeeper service");
+  CLI::App* sub =
+      app.add_subcommand("znode", "Read, change and watch the znodes of any ZooKeeper service");
   sub->require_subcommand(1);
-  sub->footer("Exit status: 0 done, 1 the service has refused it, 2 bad usage, 6 no server reached.");
+  sub->footer(
+      "Exit status: 0 done, 1 the service has refused it, 2 bad usage, 6 no server reached.");
 
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("PATH", options.path, "Of the znode")->required(action != Action::list);
-    verb->add_option("--server,-s", options.servers, "Servers, separated by commas, with an optional /chroot at the end")
+    verb->add_option("--server,-s", options.servers,
+                     "Servers, separated by commas, with an optional /chroot at the end")
         ->type_name("HOST:PORT,...")
         ->capture_default_str();
 
@@ -65,7 +88,8 @@ void add_znode(CLI::App& app, CommandLine& line) {
     verb->add_option_function<std::string>("--auth", take_auth, "Credentials of the scheme digest")
         ->type_name("USER:PASSWORD")
         ->envname("FAULTLINE_ZNODE_AUTH");
-    verb->add_option("--timeout", options.timeout_ms, "Timeout of each request and of the session: 5s, or a number of milliseconds")
+    verb->add_option("--timeout", options.timeout_ms,
+                     "Timeout of each request and of the session: 5s, or a number of milliseconds")
         ->check(CLI::Range(1, INT32_MAX).description(""))
         ->transform(as_milliseconds())
         ->type_name("TIME")
@@ -95,16 +119,23 @@ void add_znode(CLI::App& app, CommandLine& line) {
   create->add_option("DATA", options.data, "- reads standard input");
   create->add_flag("--parents,-p", options.recursive, "Also create missing parents");
   create->add_flag("--sequential", options.sequential, "Append a number to the name");
-  create->add_flag("--ephemeral", options.ephemeral, "The znode exists until this command is interrupted");
-  create->add_flag("--private", options.is_private, "Only the user of --auth has access")->needs("--auth");
+  create->add_flag("--ephemeral", options.ephemeral,
+                   "The znode exists until this command is interrupted");
+  create->add_flag("--private", options.is_private, "Only the user of --auth has access")
+      ->needs("--auth");
 
   CLI::App* remove = add("delete", "Delete a znode", Action::remove);
-  remove->add_flag("--recursive,-r", options.recursive, "Also delete all znodes below it")->excludes(add_version(remove));
+  remove->add_flag("--recursive,-r", options.recursive, "Also delete all znodes below it")
+      ->excludes(add_version(remove));
 
   CLI::App* watch =
-      add("watch", "Print the events of a znode, which need not exist, until the command is interrupted", Action::watch);
+      add("watch",
+          "Print the events of a znode, which need not exist, until the command is interrupted",
+          Action::watch);
   watch->add_flag("--recursive,-r", options.recursive, "Also watch all znodes below it");
-  watch->add_option("--count,-n", options.count, "End after this many events")->check(CLI::PositiveNumber)->type_name("N");
+  watch->add_option("--count,-n", options.count, "End after this many events")
+      ->check(CLI::PositiveNumber)
+      ->type_name("N");
 }
 
 }  // namespace

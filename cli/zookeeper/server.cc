@@ -24,8 +24,9 @@ constexpr std::int64_t descriptors_kept_free = 400;
 constexpr std::int64_t log_lines_per_second = 20;
 
 Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
-  return parse_properties(file, TRY(read_file(file)),
-                          [&](std::string_view key, std::string_view value) { return config.set(key, value); });
+  return parse_properties(
+      file, TRY(read_file(file)),
+      [&](std::string_view key, std::string_view value) { return config.set(key, value); });
 }
 
 Result<> read_myid(ServerConfig& config) {
@@ -35,9 +36,12 @@ Result<> read_myid(ServerConfig& config) {
     config.id = config.members.begin()->first;
     return {};
   }
-  const auto id =
-      text ? integer_value<std::int32_t>(without_blanks(std::string_view(*text).substr(0, text->find('\n')))) : std::nullopt;
-  if (!id) return Error(Errc::invalid_argument, "expected the N of this server's line server.N in " + file);
+  const auto id = text ? integer_value<std::int32_t>(
+                             without_blanks(std::string_view(*text).substr(0, text->find('\n'))))
+                       : std::nullopt;
+  if (!id)
+    return Error(Errc::invalid_argument,
+                 "expected the N of this server's line server.N in " + file);
   config.id = *id;
   return {};
 }
@@ -53,12 +57,17 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   }
 
   for (const std::string& setting : options.settings)
-    TRY(parse_properties("--set", setting, [&](std::string_view key, std::string_view value) { return config.set(key, value); }));
-  if (!config.dynamic_config_file.empty()) TRY(read_zoo_cfg(config, std::string(config.dynamic_config_file)));
+    TRY(parse_properties("--set", setting, [&](std::string_view key, std::string_view value) {
+      return config.set(key, value);
+    }));
+  if (!config.dynamic_config_file.empty())
+    TRY(read_zoo_cfg(config, std::string(config.dynamic_config_file)));
 
   if (!options.listen.empty()) {
     const Result<Endpoint> address = parse_endpoint(options.listen);
-    if (!address) return Error(Errc::invalid_argument, "--listen: expected HOST:PORT, got '" + options.listen + "'");
+    if (!address)
+      return Error(Errc::invalid_argument,
+                   "--listen: expected HOST:PORT, got '" + options.listen + "'");
     config.client_host = address->host;
     config.client_port = address->port;
   }
@@ -76,30 +85,41 @@ Result<ServerConfig> zookeeper_config(const ZooKeeperOptions& options) {
   config.version = FAULTLINE_VERSION;
   config.reports_changes = true;
 
-  const std::int64_t connections_possible = std::max<std::int64_t>(allow_open_files() - descriptors_kept_free, 16);
-  if (config.connections_max == 0 || config.connections_max > connections_possible) config.connections_max = connections_possible;
+  const std::int64_t connections_possible =
+      std::max<std::int64_t>(allow_open_files() - descriptors_kept_free, 16);
+  if (config.connections_max == 0 || config.connections_max > connections_possible)
+    config.connections_max = connections_possible;
   return config;
 }
 
 void warn_of(const ServerConfig& config, const std::string& log_format) {
-  const auto warn = [&](const std::string& text) { print_message("zookeeper", log_format, TraceLevel::warning, text); };
+  const auto warn = [&](const std::string& text) {
+    print_message("zookeeper", log_format, TraceLevel::warning, text);
+  };
   if (!config.keys_without_effect.empty())
-    warn(fmt::format("these settings have no effect here: {}", fmt::join(config.keys_without_effect, ", ")));
+    warn(fmt::format("these settings have no effect here: {}",
+                     fmt::join(config.keys_without_effect, ", ")));
   if (config.members.empty() || config.cluster_key) return;
-  warn(fmt::format("there is no {}, so whatever reaches port {} counts as a server of the ensemble; see `faultline key --help`",
-                   key_file_in(config.data_directory), config.members.at(config.id).address.port));
+  warn(
+      fmt::format("there is no {}, so whatever reaches port {} counts as a server of the ensemble; "
+                  "see `faultline key --help`",
+                  key_file_in(config.data_directory), config.members.at(config.id).address.port));
 }
 
 Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   const ServerConfig config = TRY(zookeeper_config(options));
-  RealOptions real{.data_directory = config.data_directory, .trace_file = {}, .trace_lines_per_second = log_lines_per_second};
+  RealOptions real{.data_directory = config.data_directory,
+                   .trace_file = {},
+                   .trace_lines_per_second = log_lines_per_second};
   real.backend = TRY(parse_backend(options.io));
   real.trace_level = TRY(parse_level(options.log_level));
   real.trace_format = TRY(parse_log_format(options.log_format));
   warn_of(config, options.log_format);
 
   const auto say_ready = [&](const Endpoint& address) {
-    const std::string role = config.members.empty() ? "standalone" : fmt::format("one of {} servers", config.members.size());
+    const std::string role = config.members.empty()
+                                 ? "standalone"
+                                 : fmt::format("one of {} servers", config.members.size());
     fmt::print("faultline zookeeper {} ready on {} ({})\n", config.id, to_string(address), role);
     std::fflush(stdout);
     notify_ready();
@@ -110,14 +130,18 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
   });
 
   if (ended.error() == Errc::locked)
-    return Error(Errc::invalid_argument, "another process uses the data directory " + config.data_directory);
+    return Error(Errc::invalid_argument,
+                 "another process uses the data directory " + config.data_directory);
   if (ended.error() != Errc::corrupt) return ended;
   if (config.members.empty()) {
-    return Error(Errc::corrupt, ended.error().detail + ". A standalone server has no other copy: restore " +
+    return Error(Errc::corrupt, ended.error().detail +
+                                    ". A standalone server has no other copy: restore " +
                                     config.data_directory + " from a backup");
   }
-  return Error(Errc::corrupt, ended.error().detail + ". If the other servers run, empty " + config.data_directory +
-                                  " except for myid and cluster.key, and start this one again: it gets the tree from them");
+  return Error(
+      Errc::corrupt,
+      ended.error().detail + ". If the other servers run, empty " + config.data_directory +
+          " except for myid and cluster.key, and start this one again: it gets the tree from them");
 }
 
 }  // namespace
@@ -126,8 +150,10 @@ ExitCode run_zookeeper(const ZooKeeperOptions& options) {
   const Result<> ended = serve_zookeeper(options);
   if (ended) return ExitCode::ok;
   const Error error = ended.error();
-  const bool is_usage = error == Errc::invalid_argument || error == Errc::not_found || error == Errc::malformed;
-  print_message("zookeeper", options.log_format, TraceLevel::error, is_usage ? error.detail : to_string(error));
+  const bool is_usage =
+      error == Errc::invalid_argument || error == Errc::not_found || error == Errc::malformed;
+  print_message("zookeeper", options.log_format, TraceLevel::error,
+                is_usage ? error.detail : to_string(error));
   return is_usage || error == Errc::address_in_use ? ExitCode::usage : ExitCode::internal;
 }
 

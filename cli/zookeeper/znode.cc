@@ -23,7 +23,9 @@ namespace {
 using namespace zookeeper;
 using Json = nlohmann::ordered_json;
 
-std::string time_text(std::int64_t unix_ms) { return fmt::format("{:%Y-%m-%dT%H:%M:%S}Z", fmt::gmtime(unix_ms / 1000)); }
+std::string time_text(std::int64_t unix_ms) {
+  return fmt::format("{:%Y-%m-%dT%H:%M:%S}Z", fmt::gmtime(unix_ms / 1000));
+}
 
 Json json_of(const std::string& path, const Stat& stat) {
   return {{"path", path},
@@ -53,14 +55,16 @@ std::string entry_text(const AclEntry& entry) {
 }
 
 std::string cell_of(const Json& value) {
-  if (value.is_array()) return fmt::format("{}", fmt::join(value.get<std::vector<std::string>>(), ", "));
+  if (value.is_array())
+    return fmt::format("{}", fmt::join(value.get<std::vector<std::string>>(), ", "));
   if (value.is_string()) return value.get<std::string>();
   return value.is_null() ? "-" : reports::json_text(value);
 }
 
 class ZnodeCommand {
  public:
-  ZnodeCommand(const ZnodeOptions& options, RealWorld& world, ClientConfig config, std::string chroot)
+  ZnodeCommand(const ZnodeOptions& options, RealWorld& world, ClientConfig config,
+               std::string chroot)
       : options_(options),
         world_(world),
         env_(world.env()),
@@ -71,20 +75,26 @@ class ZnodeCommand {
   Result<> run() {
     using Action = ZnodeOptions::Action;
     if (!client_.wait_until([this] { return client_.is_connected(); }, deadline())) {
-      return Error(Errc::unreachable, fmt::format("no session with {} ({}); give the servers' addresses with --server",
-                                                  options_.servers, to_string(client_.last_error())));
+      return Error(Errc::unreachable,
+                   fmt::format("no session with {} ({}); give the servers' addresses with --server",
+                               options_.servers, to_string(client_.last_error())));
     }
     const std::map<Action, Result<> (ZnodeCommand::*)()> actions{
-        {Action::list, &ZnodeCommand::list},     {Action::get, &ZnodeCommand::get},       {Action::set, &ZnodeCommand::set},
-        {Action::create, &ZnodeCommand::create}, {Action::remove, &ZnodeCommand::remove}, {Action::watch, &ZnodeCommand::watch}};
+        {Action::list, &ZnodeCommand::list},     {Action::get, &ZnodeCommand::get},
+        {Action::set, &ZnodeCommand::set},       {Action::create, &ZnodeCommand::create},
+        {Action::remove, &ZnodeCommand::remove}, {Action::watch, &ZnodeCommand::watch}};
     Result<> done = (this->*actions.at(options_.action))();
     if (client_.is_connected()) client_.call({.code = OpCode::close}, deadline());
     return done;
   }
 
  private:
-  Time deadline() const { return after(env_.clock.now(), std::chrono::milliseconds(options_.timeout_ms)); }
-  std::string shown(const std::string& path) const { return path == chroot_ ? "/" : path.substr(chroot_.size()); }
+  Time deadline() const {
+    return after(env_.clock.now(), std::chrono::milliseconds(options_.timeout_ms));
+  }
+  std::string shown(const std::string& path) const {
+    return path == chroot_ ? "/" : path.substr(chroot_.size());
+  }
   void print(const Json& json, const std::string& text) const {
     fmt::print("{}\n", options_.json ? reports::json_text(json) : text);
     std::fflush(stdout);
@@ -99,10 +109,12 @@ class ZnodeCommand {
         {ErrorCode::no_auth, "its ACL does not allow that; --auth gives credentials"},
         {ErrorCode::not_empty, "it has children; --recursive deletes them too"},
         {ErrorCode::quota_exceeded, "the server's tree or disk is full; its log says which"}};
-    std::string hint = hints.contains(response.error) ? ": " + std::string(hints.at(response.error)) : "";
-    if (response.error == ErrorCode::no_node && is_create(operation.code)) hint = ": its parent is missing; --parents creates it";
-    return Error(Errc::closed,
-                 fmt::format("{} {}: {}{}", name_of(operation.code), shown(operation.path), to_string(response.error), hint));
+    std::string hint =
+        hints.contains(response.error) ? ": " + std::string(hints.at(response.error)) : "";
+    if (response.error == ErrorCode::no_node && is_create(operation.code))
+      hint = ": its parent is missing; --parents creates it";
+    return Error(Errc::closed, fmt::format("{} {}: {}{}", name_of(operation.code),
+                                           shown(operation.path), to_string(response.error), hint));
   }
 
   Data data() const {
@@ -110,7 +122,8 @@ class ZnodeCommand {
     return Slice::copy_of(std::string(std::istreambuf_iterator<char>(std::cin), {}));
   }
 
-  /// The result lists each znode before its children. The walk does not descend into a znode that is deleted meanwhile.
+  /// The result lists each znode before its children. The walk does not descend into a znode that
+  /// is deleted meanwhile.
   Result<std::vector<std::string>> paths_below(bool recursive) {
     std::vector<std::string> found;
     for (std::vector<std::string> left{path_}; !left.empty();) {
@@ -119,7 +132,8 @@ class ZnodeCommand {
       if (path != path_) found.push_back(path);
       if (path != path_ && !recursive) continue;
       const ErrorCode tolerated = path == path_ ? ErrorCode::ok : ErrorCode::no_node;
-      std::vector<std::string> names = TRY(call({.code = OpCode::get_children, .path = path}, tolerated)).names;
+      std::vector<std::string> names =
+          TRY(call({.code = OpCode::get_children, .path = path}, tolerated)).names;
       std::ranges::sort(names, std::greater());
       for (const std::string& name : names) left.push_back(child_path(path, name));
     }
@@ -143,8 +157,9 @@ class ZnodeCommand {
 
       const Stat& stat = found.stat;
       json.push_back(json_of(shown(path), stat));
-      table.add({shown(path), std::to_string(stat.data_length), std::to_string(stat.version), std::to_string(stat.num_children),
-                 stat.mtime != 0 ? time_text(stat.mtime) : "-", stat.ephemeral_owner != 0 ? hex(stat.ephemeral_owner) : "-"});
+      table.add({shown(path), std::to_string(stat.data_length), std::to_string(stat.version),
+                 std::to_string(stat.num_children), stat.mtime != 0 ? time_text(stat.mtime) : "-",
+                 stat.ephemeral_owner != 0 ? hex(stat.ephemeral_owner) : "-"});
     }
 
     options_.json ? print(json, "") : table.print();
@@ -166,7 +181,8 @@ class ZnodeCommand {
 
     Table table({"FIELD", "VALUE"});
     for (const auto& [key, value] : json.items())
-      table.add({key, key.ends_with("time") ? time_text(value.get<std::int64_t>()) : cell_of(value)});
+      table.add(
+          {key, key.ends_with("time") ? time_text(value.get<std::int64_t>()) : cell_of(value)});
 
     json["data"] = read.data ? Json(bytes) : Json();
     // JSON's strings hold UTF-8 only.
@@ -178,15 +194,23 @@ class ZnodeCommand {
   }
 
   Result<> set() {
-    const Stat stat = TRY(call({.code = OpCode::set_data, .path = path_, .data = data(), .version = options_.version})).stat;
-    print(json_of(shown(path_), stat), fmt::format("{} has version {}", shown(path_), stat.version));
+    const Stat stat = TRY(call({.code = OpCode::set_data,
+                                .path = path_,
+                                .data = data(),
+                                .version = options_.version}))
+                          .stat;
+    print(json_of(shown(path_), stat),
+          fmt::format("{} has version {}", shown(path_), stat.version));
     return {};
   }
 
   Result<> create() {
-    Operation creation{.code = OpCode::create2, .acl = options_.is_private ? Acl{{permission::all, {"auth", ""}}} : open_acl()};
+    Operation creation{
+        .code = OpCode::create2,
+        .acl = options_.is_private ? Acl{{permission::all, {"auth", ""}}} : open_acl()};
     if (options_.recursive) {
-      for (std::size_t slash = path_.find('/', 1); slash != std::string::npos; slash = path_.find('/', slash + 1)) {
+      for (std::size_t slash = path_.find('/', 1); slash != std::string::npos;
+           slash = path_.find('/', slash + 1)) {
         creation.path = path_.substr(0, slash);
         if (creation.path.size() >= chroot_.size()) TRY(call(creation, ErrorCode::node_exists));
       }
@@ -194,7 +218,9 @@ class ZnodeCommand {
 
     creation.path = path_;
     creation.data = data();
-    const auto mode = [&](CreateMode plain, CreateMode sequential) { creation.mode = options_.sequential ? sequential : plain; };
+    const auto mode = [&](CreateMode plain, CreateMode sequential) {
+      creation.mode = options_.sequential ? sequential : plain;
+    };
     mode(CreateMode::persistent, CreateMode::persistent_sequential);
     if (options_.ephemeral) mode(CreateMode::ephemeral, CreateMode::ephemeral_sequential);
 
@@ -206,12 +232,15 @@ class ZnodeCommand {
   Result<> remove() {
     if (options_.recursive && (path_ == root_path || path_ == system_path))
       return Error(Errc::closed, path_ + " cannot be deleted");
-    std::vector<std::string> below = options_.recursive ? TRY(paths_below(true)) : std::vector<std::string>();
+    std::vector<std::string> below =
+        options_.recursive ? TRY(paths_below(true)) : std::vector<std::string>();
     std::ranges::reverse(below);
-    for (const std::string& path : below) TRY(call({.code = OpCode::remove, .path = path}, ErrorCode::no_node));
+    for (const std::string& path : below)
+      TRY(call({.code = OpCode::remove, .path = path}, ErrorCode::no_node));
     TRY(call({.code = OpCode::remove, .path = path_, .version = options_.version}));
     print({{"deleted", below.size() + 1}},
-          fmt::format("deleted {}{}", shown(path_), below.empty() ? "" : fmt::format(" and {} below it", below.size())));
+          fmt::format("deleted {}{}", shown(path_),
+                      below.empty() ? "" : fmt::format(" and {} below it", below.size())));
     return {};
   }
 
@@ -234,7 +263,8 @@ class ZnodeCommand {
       waiting.cancel();
     });
     waiting.join();
-    return ended.error() == Errc::closed ? Error(Errc::closed, "the session has expired") : Result<>();
+    return ended.error() == Errc::closed ? Error(Errc::closed, "the session has expired")
+                                         : Result<>();
   }
 
   ClientConfig with_listeners(ClientConfig config) {
@@ -244,7 +274,9 @@ class ZnodeCommand {
             fmt::format("{:<20} {}", name_of(event.type), shown(event.path)));
     };
     config.on_connected = [this](const Endpoint& server) {
-      if (is_watching_) fmt::print(stderr, "reconnected to {}; events during the disconnection are missing\n", to_string(server));
+      if (is_watching_)
+        fmt::print(stderr, "reconnected to {}; events during the disconnection are missing\n",
+                   to_string(server));
     };
     return config;
   }
@@ -261,23 +293,32 @@ class ZnodeCommand {
 
 Result<> run_znode_command(const ZnodeOptions& options) {
   const std::size_t slash = std::min(options.servers.find('/'), options.servers.size());
-  const std::string chroot = options.servers.substr(slash) == root_path ? "" : options.servers.substr(slash);
-  for (const std::string& path : {options.path + (options.sequential ? "0" : ""), chroot.empty() ? "/" : chroot}) {
-    if (!is_valid_path(path)) return Error(Errc::invalid_argument, "expected a path such as /app/config, got '" + path + "'");
+  const std::string chroot =
+      options.servers.substr(slash) == root_path ? "" : options.servers.substr(slash);
+  for (const std::string& path :
+       {options.path + (options.sequential ? "0" : ""), chroot.empty() ? "/" : chroot}) {
+    if (!is_valid_path(path))
+      return Error(Errc::invalid_argument,
+                   "expected a path such as /app/config, got '" + path + "'");
   }
 
-  ClientConfig config{.servers = {}, .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
-  for (const std::string_view server : list_items(std::string_view(options.servers).substr(0, slash))) {
+  ClientConfig config{.servers = {},
+                      .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
+  for (const std::string_view server :
+       list_items(std::string_view(options.servers).substr(0, slash))) {
     const Result<Endpoint> address =
-        parse_endpoint(server.find(':') == std::string_view::npos ? std::string(server) + ":2181" : std::string(server));
-    if (!address) return Error(Errc::invalid_argument, fmt::format("--server: expected HOST:PORT, got '{}'", server));
+        parse_endpoint(server.find(':') == std::string_view::npos ? std::string(server) + ":2181"
+                                                                  : std::string(server));
+    if (!address)
+      return Error(Errc::invalid_argument,
+                   fmt::format("--server: expected HOST:PORT, got '{}'", server));
     config.servers.push_back(*address);
   }
   if (config.servers.empty()) return Error(Errc::invalid_argument, "--server: expected HOST:PORT");
   if (!options.auth.empty()) config.credentials = {{"digest", options.auth}};
 
-  const std::unique_ptr<RealWorld> world =
-      TRY(RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
+  const std::unique_ptr<RealWorld> world = TRY(
+      RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
   Result<> done;
   world->run([&](Env&) { done = ZnodeCommand(options, *world, config, chroot).run(); });
   return done;

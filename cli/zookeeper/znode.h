@@ -17,7 +17,7 @@ struct ZnodeOptions {
   std::string auth;
   std::int64_t timeout_ms = 10'000;
   bool json = false;
-  std::string data;  // The data that `set` or `create` writes.
+  std::string data;           // The data that `set` or `create` writes.
   std::int32_t version = -1;  // The version that `set` or `remove` expects.
   /// Used by list, remove and watch. For create, it also creates the parents.
   bool recursive = false;

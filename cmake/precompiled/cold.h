@@ -10,8 +10,11 @@ namespace faultline_precompiled {
 template <class Json>
 void use_json(const std::string& text) {
   Json json = Json::parse(text);
-  json[text] = {{"a", text}, {"b", 1}, {"c", text.size()}, {"d", 1.0}, {"e", true}, {"f", std::int64_t{}}, {"g", Json::array()}};
-  json["a"].push_back(json.at("b").template get<std::string>() + json.value("c", text) + json.dump());
+  json[text] = {{"a", text},         {"b", 1},    {"c", text.size()},
+                {"d", 1.0},          {"e", true}, {"f", std::int64_t{}},
+                {"g", Json::array()}};
+  json["a"].push_back(json.at("b").template get<std::string>() + json.value("c", text) +
+                      json.dump());
   for (const auto& item : json.items()) json = item.value().template get<std::int64_t>();
 }
 

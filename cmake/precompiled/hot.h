@@ -47,8 +47,8 @@
 #include <variant>
 #include <vector>
 
-// No code calls the functions of this namespace. They make the compiler instantiate common templates once, in the precompiled
-// header, and not again in each unit.
+// No code calls the functions of this namespace. They make the compiler instantiate common
+// templates once, in the precompiled header, and not again in each unit.
 namespace faultline_precompiled {
 
 template <class T>
@@ -78,7 +78,8 @@ void use_containers(const T& value = T()) {
   static_cast<void>(fmt::format("{} {}", value, fmt::join(std::span<const T>(vector), ", ")));
 }
 
-inline void use_standard_library(std::string& text, std::string_view view, std::map<std::string, std::string>& map,
+inline void use_standard_library(std::string& text, std::string_view view,
+                                 std::map<std::string, std::string>& map,
                                  std::function<void()>& function, std::chrono::nanoseconds time) {
   use_containers<std::string>();
   use_containers<std::uint8_t>();
@@ -86,13 +87,15 @@ inline void use_standard_library(std::string& text, std::string_view view, std::
   use_containers<std::uint32_t>();
   use_containers<std::int64_t>();
   use_containers<std::uint64_t>();
-  text = "a" + std::string(view) + "b" + text + 'c' + std::to_string(text.find(view)) + text.substr(1);
+  text =
+      "a" + std::string(view) + "b" + text + 'c' + std::to_string(text.find(view)) + text.substr(1);
   text.append(view).insert(0, text).erase(1).resize(2);
   text = fmt::format("{} {} {} {} {} {}", view, "a", 1.0, true, 'c', std::int16_t{});
   map[text] = map.begin()->second;
   map = std::map<std::string, std::string>(map);
   function = std::function<void()>(function);
-  time += std::chrono::seconds(1) + std::chrono::milliseconds(1) + std::chrono::microseconds(1) + std::chrono::minutes(1);
+  time += std::chrono::seconds(1) + std::chrono::milliseconds(1) + std::chrono::microseconds(1) +
+          std::chrono::minutes(1);
 }
 
 }  // namespace faultline_precompiled

@@ -33,7 +33,8 @@ chaos.slow_disk.every = "3s"
 )";
 
 int main(int argc, char**) {
-  const auto never_twice = [&](const sim::Options& options, property::Faults& faults) -> property::PredicateResult {
+  const auto never_twice = [&](const sim::Options& options,
+                               property::Faults& faults) -> property::PredicateResult {
     std::multiset<std::size_t> given;
     sim::World world(options);
     world.add_node("counter", {"counter"}, [&](Env& env) { (void)count(env, argc > 1, given); });

@@ -1,5 +1,6 @@
-// The system's Io in the simulator. Each operation is a fiber that waits for its result and then calls back. Fibers of a node
-// take turns, so callbacks never overlap, as on an event loop; when the node dies, no further callback is made.
+// The system's Io in the simulator. Each operation is a fiber that waits for its result and then
+// calls back. Fibers of a node take turns, so callbacks never overlap, as on an event loop; when
+// the node dies, no further callback is made.
 #pragma once
 
 #include <cstring>
@@ -52,7 +53,9 @@ class SimulatedIo final : public Io {
         // Shared, since a callback is copied.
         on_request([this, stream = std::shared_ptr<Stream>(std::move(*accepted))](Number number) {
           if (number)
-            operations_.spawn("reply", [stream, number]() mutable { (void)write_all(*stream, memory_of(*number), no_deadline); });
+            operations_.spawn("reply", [stream, number]() mutable {
+              (void)write_all(*stream, memory_of(*number), no_deadline);
+            });
         });
       }
     });
@@ -71,12 +74,15 @@ class SimulatedIo final : public Io {
  private:
   static constexpr std::uint16_t port = 7000;
 
-  static MutableBytes memory_of(std::uint64_t& number) { return {reinterpret_cast<std::uint8_t*>(&number), sizeof(number)}; }
+  static MutableBytes memory_of(std::uint64_t& number) {
+    return {reinterpret_cast<std::uint8_t*>(&number), sizeof(number)};
+  }
 
   void start(Done done, std::function<Result<std::uint64_t>()> operation) {
     operations_.spawn("operation", [done = std::move(done), operation = std::move(operation)] {
       const Result<std::uint64_t> result = operation();
-      if (result || result.error() != Errc::cancelled) done(result ? Number(*result) : std::nullopt);
+      if (result || result.error() != Errc::cancelled)
+        done(result ? Number(*result) : std::nullopt);
     });
   }
 

@@ -23,24 +23,25 @@ kill = { every = "4s", node = "clients" }
 )";
 
 property::CheckResult no_ticket_is_sold_twice(bool hasty) {
-  return property::check_property(scenario, {1, 50}, [&](const sim::Options& options, property::Faults& faults) {
-    std::vector<std::uint64_t> bought;
-    sim::World world(options);
-    world.add_node("office", {"office"}, [&](Env& env) {
-      tickets::SimulatedIo io(env);
-      tickets::Office office(io, hasty);
-      io.run();
-    });
-    world.add_node("customer", {"customer"}, [&](Env& env) {
-      tickets::SimulatedIo io(env);
-      const tickets::Task customer = buy_tickets(io, bought);
-      io.run();
-    });
-    faults.run(world);
-    if (bought.empty()) return "no ticket was sold";
-    std::ranges::sort(bought);
-    return std::ranges::adjacent_find(bought) == bought.end() ? "" : "a ticket was sold twice";
-  });
+  return property::check_property(
+      scenario, {1, 50}, [&](const sim::Options& options, property::Faults& faults) {
+        std::vector<std::uint64_t> bought;
+        sim::World world(options);
+        world.add_node("office", {"office"}, [&](Env& env) {
+          tickets::SimulatedIo io(env);
+          tickets::Office office(io, hasty);
+          io.run();
+        });
+        world.add_node("customer", {"customer"}, [&](Env& env) {
+          tickets::SimulatedIo io(env);
+          const tickets::Task customer = buy_tickets(io, bought);
+          io.run();
+        });
+        faults.run(world);
+        if (bought.empty()) return "no ticket was sold";
+        std::ranges::sort(bought);
+        return std::ranges::adjacent_find(bought) == bought.end() ? "" : "a ticket was sold twice";
+      });
 }
 
 }  // namespace

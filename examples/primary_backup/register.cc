@@ -16,11 +16,14 @@ using Kind = Message::Kind;
 constexpr std::uint16_t port = 7000;
 constexpr Duration peer_timeout = 150ms;
 
-Bytes bytes_of(const Message& message) { return {reinterpret_cast<const std::uint8_t*>(&message), sizeof message}; }
+Bytes bytes_of(const Message& message) {
+  return {reinterpret_cast<const std::uint8_t*>(&message), sizeof message};
+}
 
 Result<Message> receive(Stream& stream, Time deadline) {
   Message message;
-  TRY(read_exactly(stream, MutableBytes(reinterpret_cast<std::uint8_t*>(&message), sizeof message), deadline));
+  TRY(read_exactly(stream, MutableBytes(reinterpret_cast<std::uint8_t*>(&message), sizeof message),
+                   deadline));
   return message;
 }
 
@@ -32,7 +35,8 @@ struct Store {
 
   static Result<Store> open(Disk& disk) {
     Store store{TRY(disk.open("state", OpenMode::create, no_deadline)), {}};
-    TRY(store.file->sync(no_deadline));  // After a kill, the page cache may hold data that is not on disk.
+    // After a kill, the page cache may hold data that is not on disk.
+    TRY(store.file->sync(no_deadline));
     TRY(disk.sync_dir("", no_deadline));
     const Slice bytes = TRY(store.file->read_at(0, sizeof(Message), no_deadline));
     if (bytes.size() == sizeof(Message)) std::memcpy(&store.saved, bytes.data(), sizeof(Message));
@@ -58,13 +62,17 @@ void serve(Env& env, const std::function<Result<Message>(const Message&)>& handl
   };
   TaskGroup connections(env.tasks);
   while (Result<std::unique_ptr<Stream>> stream = (*listener)->accept(no_deadline))
-    connections.spawn("connection", [&result, stream = std::move(*stream)] { (void)result(*stream); });
+    connections.spawn("connection",
+                      [&result, stream = std::move(*stream)] { (void)result(*stream); });
 }
 
 class Replica {
  public:
   Replica(Env& env, int self, const Observer& observer, Store store)
-      : env_(env), self_(static_cast<std::uint16_t>(self)), observer_(observer), store_(std::move(store)) {}
+      : env_(env),
+        self_(static_cast<std::uint16_t>(self)),
+        observer_(observer),
+        store_(std::move(store)) {}
 
   Result<Message> handle(const Message& request) {
     if (request.kind == Kind::ping) return Message();
@@ -89,7 +97,9 @@ class Replica {
       return install(view_, true);
     }
     const Message last = TRY(call(env_, "arbiter", {.kind = Kind::get_view}, peer_timeout));
-    if (last.primary != self_ && (last.has_backup == 0 || call(env_, peer(), {.kind = Kind::ping}, peer_timeout))) return {};
+    if (last.primary != self_ &&
+        (last.has_backup == 0 || call(env_, peer(), {.kind = Kind::ping}, peer_timeout)))
+      return {};
     return install(last, false);
   }
 
@@ -98,22 +108,28 @@ class Replica {
 
   Result<Message> accept(const Message& number) {
     const Message& saved = store_.saved;
-    if (std::tie(number.view, number.sequence) <= std::tie(saved.view, saved.sequence)) return Message{.kind = Kind::refused};
+    if (std::tie(number.view, number.sequence) <= std::tie(saved.view, saved.sequence))
+      return Message{.kind = Kind::refused};
     step_down();
     TRY(store_.save(number));
     return Message();
   }
 
   Result<> store(std::int64_t value, bool on_both) {
-    const Message number{.kind = Kind::replicate, .view = view_.view, .sequence = ++sequence_, .value = value};
-    if (on_both && TRY(call(env_, peer(), number, peer_timeout)).kind != Kind::ok) return Error(Errc::closed, "deposed");
+    const Message number{
+        .kind = Kind::replicate, .view = view_.view, .sequence = ++sequence_, .value = value};
+    if (on_both && TRY(call(env_, peer(), number, peer_timeout)).kind != Kind::ok)
+      return Error(Errc::closed, "deposed");
     return store_.save(number);
   }
 
   // The replica does not serve during a view change, because a lost response leaves the current
   // view unknown.
   Result<> install(const Message& last, bool with_backup) {
-    const Message next{.kind = Kind::change_view, .primary = self_, .has_backup = with_backup, .view = last.view + 1};
+    const Message next{.kind = Kind::change_view,
+                       .primary = self_,
+                       .has_backup = with_backup,
+                       .view = last.view + 1};
     const Result<Message> response = call(env_, "arbiter", next, peer_timeout);
     if (response && response->kind == Kind::ok) view_ = next;
     if (!response || response->kind != Kind::ok || !store(store_.saved.value, false)) {
@@ -156,9 +172,12 @@ void run_arbiter(Env& env) {
   Mutex mutex;
   serve(env, [&](const Message& request) -> Result<Message> {
     const Mutex::Guard guard = TRY(mutex.lock());
-    if (request.kind == Kind::change_view && request.view != store->saved.view + 1) return Message{.kind = Kind::refused};
+    if (request.kind == Kind::change_view && request.view != store->saved.view + 1)
+      return Message{.kind = Kind::refused};
     if (request.kind == Kind::change_view) TRY(store->save(request));
-    return Message{.primary = store->saved.primary, .has_backup = store->saved.has_backup, .view = store->saved.view};
+    return Message{.primary = store->saved.primary,
+                   .has_backup = store->saved.has_backup,
+                   .view = store->saved.view};
   });
 }
 

@@ -1,4 +1,5 @@
-// The system under test: one number, kept by a primary and a backup. It knows nothing of the simulator.
+// The system under test: one number, kept by a primary and a backup. It knows nothing of the
+// simulator.
 //
 // An arbiter stores the view, which says which replica is the primary and whether the other replica
 // is its backup. A view changes only by compare-and-set. The rules follow "Vertical Paxos"
@@ -24,32 +25,45 @@
 namespace primary_backup {
 
 /// The planted bug.
-inline constexpr faultline::Bug stale_read{"stale-read", "the primary serves a read without asking its backup",
+inline constexpr faultline::Bug stale_read{"stale-read",
+                                           "the primary serves a read without asking its backup",
                                            "it asks, because the backup may have taken over"};
 
 /// The type of all requests and responses.
 struct Message {
-  enum class Kind : std::uint32_t { read, write, replicate, ping, get_view, change_view, ok, refused };
+  enum class Kind : std::uint32_t {
+    read,
+    write,
+    replicate,
+    ping,
+    get_view,
+    change_view,
+    ok,
+    refused
+  };
 
   Kind kind = Kind::ok;
-  std::uint16_t primary = 0;  // The primary of a view.
+  std::uint16_t primary = 0;     // The primary of a view.
   std::uint16_t has_backup = 0;  // Whether the view has a backup.
   std::uint64_t view = 0;
   std::uint64_t sequence = 0;  // The sequence of a replicated number within its view.
   std::int64_t value = 0;
 };
 
-/// Replica 0 and replica 1 are on the hosts "replica-0" and "replica-1", and the arbiter on "arbiter".
+/// Replica 0 and replica 1 are on the hosts "replica-0" and "replica-1", and the arbiter on
+/// "arbiter".
 std::string replica_host(int replica);
 
-/// Is told the view that a replica has installed as the primary; `leads` is false when it stops serving.
+/// Is told the view that a replica has installed as the primary; `leads` is false when it stops
+/// serving.
 using Observer = std::function<void(bool leads, const Message& view)>;
 
 void run_arbiter(faultline::Env& env);
 void run_replica(faultline::Env& env, int self, const Observer& observer);
 
-/// Sends a request. Errors: whatever happened to the connection; the request may have taken effect then.
-faultline::Result<Message> call(faultline::Env& env, const std::string& host, const Message& request,
-                                faultline::Duration timeout);
+/// Sends a request. Errors: whatever happened to the connection; the request may have taken effect
+/// then.
+faultline::Result<Message> call(faultline::Env& env, const std::string& host,
+                                const Message& request, faultline::Duration timeout);
 
 }  // namespace primary_backup

@@ -32,10 +32,12 @@ bool fork_branch(std::size_t index, const SharedQueue& queue) {
 }
 
 // Executes the run up to the last of the branches whose indices are in `indexes`.
-[[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
-                            const std::vector<std::size_t>& indexes, const SharedQueue& queue) {
+[[noreturn]] void run_trunk(const harness::Scenario& scenario, std::uint64_t seed,
+                            const Branching& branching, const std::vector<std::size_t>& indexes,
+                            const SharedQueue& queue) {
   harness::RunOptions options = branching.options;
-  for (const std::size_t index : indexes) options.branch_points.push_back(branching.branches[index]);
+  for (const std::size_t index : indexes)
+    options.branch_points.push_back(branching.branches[index]);
   std::optional<std::size_t> taken;
   std::size_t left = indexes.size();
   options.on_branch_point = [&](std::size_t point) {
@@ -49,7 +51,8 @@ bool fork_branch(std::size_t index, const SharedQueue& queue) {
   ::_exit(0);
 }
 
-bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed, const Branching& branching, PoolEvents events) {
+bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed,
+                             const Branching& branching, PoolEvents events) {
   const auto work = [&](std::uint64_t index) {
     RunOptions options = branching.options;
     options.branch_points = {branching.branches[index]};
@@ -62,9 +65,11 @@ bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed, const
 
 }  // namespace
 
-bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events) {
+bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
+                  const PoolEvents& events) {
   if (branching.branches.empty()) return true;
-  if (!scenario.system->is_forkable(scenario)) return run_branches_from_start(scenario, seed, branching, events);
+  if (!scenario.system->is_forkable(scenario))
+    return run_branches_from_start(scenario, seed, branching, events);
 
   SharedQueue queue;
   if (!queue.usable()) return false;
@@ -72,7 +77,8 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
   const std::size_t trunks = std::clamp<std::size_t>(branching.jobs, 1, branching.branches.size());
   const auto work = [&](std::uint64_t trunk) -> std::string {
     std::vector<std::size_t> indexes;
-    for (std::size_t index = trunk; index < branching.branches.size(); index += trunks) indexes.push_back(index);
+    for (std::size_t index = trunk; index < branching.branches.size(); index += trunks)
+      indexes.push_back(index);
     run_trunk(scenario, seed, branching, indexes, queue);
   };
 
@@ -80,13 +86,18 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
   const auto of_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
     while (std::optional<SharedQueue::Message> message = queue.pop()) {
-      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_result)(message->tag & ~died_bit, std::move(message->text));
+      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_result)(
+          message->tag & ~died_bit, std::move(message->text));
     }
     events.on_tick();
   };
 
   return run_in_workers({0, trunks - 1}, branching.jobs, work,
-                        {.on_result = of_trunk, .on_crash = of_trunk, .on_tick = tick, .enough = events.enough, .quiet = true});
+                        {.on_result = of_trunk,
+                         .on_crash = of_trunk,
+                         .on_tick = tick,
+                         .enough = events.enough,
+                         .quiet = true});
 }
 
 }  // namespace faultline::harness

@@ -30,6 +30,7 @@ struct Branching {
 /// Reports each branch to `events`, passing its index in `branches` instead of a seed. The workers
 /// are always quiet. A branch is not reported if the run ends before its branch point. Returns:
 /// false if no process could be started.
-bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching, const PoolEvents& events);
+bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
+                  const PoolEvents& events);
 
 }  // namespace faultline::harness

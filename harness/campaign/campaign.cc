@@ -34,18 +34,23 @@ std::map<std::size_t, Total> totals_of(const std::map<std::uint64_t, SeedReport>
   return totals;
 }
 
-std::string seeds_text(std::uint64_t count) { return fmt::format("{} seed{}", count, count == 1 ? "" : "s"); }
+std::string seeds_text(std::uint64_t count) {
+  return fmt::format("{} seed{}", count, count == 1 ? "" : "s");
+}
 
-// Failures come first. Each anomaly names the first seeds in which it was seen; `--json` has them all.
+// Failures come first. Each anomaly names the first seeds in which it was seen; `--json` has them
+// all.
 std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
   constexpr std::size_t shown = 3;
   std::vector<std::string> failures;
   std::vector<std::string> tolerated;
   for (auto& [rank, total] : totals_of(reports)) {
-    std::string text = fmt::format("{} {}{}", total.count, total.anomaly, total.failure ? "" : " (tolerated)");
+    std::string text =
+        fmt::format("{} {}{}", total.count, total.anomaly, total.failure ? "" : " (tolerated)");
     if (const std::size_t seeds = total.seeds.size(); reports.size() > 1) {
       total.seeds.resize(std::min(seeds, shown));
-      text += fmt::format(" in {} ({}{})", seeds_text(seeds), fmt::join(total.seeds, " "), seeds > shown ? " ..." : "");
+      text += fmt::format(" in {} ({}{})", seeds_text(seeds), fmt::join(total.seeds, " "),
+                          seeds > shown ? " ..." : "");
     }
     (total.failure ? failures : tolerated).push_back(std::move(text));
   }
@@ -55,16 +60,19 @@ std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
 
 std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   std::string text;
-  for (const auto& [name, count] : counts) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
+  for (const auto& [name, count] : counts)
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
   return text.empty() ? "nothing" : text;
 }
 
 // Returns the rule and the description of a seed's unexpected failure.
-std::pair<std::string, std::string> complaint_about(const SeedReport& report, const harness::Expect& expect) {
+std::pair<std::string, std::string> complaint_about(const SeedReport& report,
+                                                    const harness::Expect& expect) {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
   for (const nlohmann::ordered_json& finding : nlohmann::ordered_json::parse(report.findings)) {
     const auto rule = finding.at("anomaly").get<std::string>();
-    if (report.divergence.empty() && !expect.names(rule)) return {rule, rule + ": " + finding.at("text").get<std::string>()};
+    if (report.divergence.empty() && !expect.names(rule))
+      return {rule, rule + ": " + finding.at("text").get<std::string>()};
   }
   if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
   return {"failure", std::string(to_string(report.outcome))};
@@ -102,7 +110,8 @@ ExitCode Campaign::exit_code_of(const SeedReport& report) const {
 
 std::uint64_t Campaign::found() const {
   std::uint64_t found = 0;
-  for (const auto& [seed, report] : reports_) found += report.failed(scenario_.expect.finding) ? 1 : 0;
+  for (const auto& [seed, report] : reports_)
+    found += report.failed(scenario_.expect.finding) ? 1 : 0;
   return found;
 }
 
@@ -113,11 +122,14 @@ std::uint64_t Campaign::must_be_found() const {
   return std::max<std::uint64_t>(1, reports_.size() * share.numerator / share.denominator);
 }
 
-bool Campaign::found_enough() const { return scenario_.expect.finding.empty() || found() >= must_be_found(); }
+bool Campaign::found_enough() const {
+  return scenario_.expect.finding.empty() || found() >= must_be_found();
+}
 
 ExitCode worse_of(ExitCode a, ExitCode b) {
-  constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic, ExitCode::safety_violated,
-                             ExitCode::liveness_violated, ExitCode::interrupted};
+  constexpr std::array order{ExitCode::internal, ExitCode::not_deterministic,
+                             ExitCode::safety_violated, ExitCode::liveness_violated,
+                             ExitCode::interrupted};
   return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
 }
 
@@ -163,9 +175,11 @@ checkers::Impact Campaign::impact() const {
 }
 
 std::string Campaign::headline() const {
-  const auto affected = std::ranges::count_if(reports_, [](const auto& entry) { return entry.second.impact.any(); });
+  const auto affected =
+      std::ranges::count_if(reports_, [](const auto& entry) { return entry.second.impact.any(); });
   if (affected == 0) return {};
-  return impact_text(impact()) + (size() == 1 ? "" : fmt::format(", in {} of {}", affected, seeds_text(size())));
+  return impact_text(impact()) +
+         (size() == 1 ? "" : fmt::format(", in {} of {}", affected, seeds_text(size())));
 }
 
 Campaign::Verdict Campaign::verdict() const {
@@ -174,8 +188,10 @@ Campaign::Verdict Campaign::verdict() const {
   std::string word = verdict_text("valid", impact());
   if (const SeedReport* worst = worst_seed()) {
     word = verdict_word(*worst);
-    const bool violated = worst->outcome == SeedReport::Outcome::safety || worst->outcome == SeedReport::Outcome::liveness;
-    rule = violated && worst->divergence.empty() ? complaint_about(*worst, scenario_.expect).first : "";
+    const bool violated = worst->outcome == SeedReport::Outcome::safety ||
+                          worst->outcome == SeedReport::Outcome::liveness;
+    rule = violated && worst->divergence.empty() ? complaint_about(*worst, scenario_.expect).first
+                                                 : "";
     seeds = static_cast<std::uint64_t>(std::ranges::count_if(reports_, [&](const auto& entry) {
       return rule.empty() ? verdict_word(entry.second) == word : entry.second.failed(rule);
     }));
@@ -185,22 +201,29 @@ Campaign::Verdict Campaign::verdict() const {
     word = found_enough() ? verdict_word(*seed_to_show()) + ", as expected" : "NOT as expected";
   }
 
-  std::string metrics = fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
-  if (violations_ == 0 && seeds_left_ == 0 && !found_enough()) metrics += fmt::format(", at least {} expected", must_be_found());
+  std::string metrics =
+      fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
+  if (violations_ == 0 && seeds_left_ == 0 && !found_enough())
+    metrics += fmt::format(", at least {} expected", must_be_found());
   const auto beyond_model = std::ranges::count_if(reports_, [](const auto& entry) {
     return std::ranges::count(entry.second.exemptions, data_and_service, &Exemption::subject) > 0;
   });
   if (beyond_model > 0 && rule.empty())
-    metrics += fmt::format("; {} went beyond the fault model, where data may be lost and service may stop", beyond_model);
+    metrics +=
+        fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
+                    beyond_model);
   if (!impact().any()) return {word, metrics};
 
   // If there is nothing to report but the loss, show only its count.
-  const bool only_loss = rule.empty() ? violations_ == 0 : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
+  const bool only_loss = rule.empty()
+                             ? violations_ == 0
+                             : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
   return {word, only_loss ? headline() : headline() + "; " + metrics};
 }
 
 std::string Campaign::complaint(const SeedReport& report) const {
-  return exit_code_of(report) == ExitCode::ok ? "" : complaint_about(report, scenario_.expect).second;
+  return exit_code_of(report) == ExitCode::ok ? ""
+                                              : complaint_about(report, scenario_.expect).second;
 }
 
 std::string Campaign::interruption_text() const {
@@ -211,16 +234,19 @@ std::string Campaign::interruption_text() const {
   }
   std::string text = fmt::format("after {} of {}", size(), seeds_text(size() + seeds_left_));
   if (failing.empty()) return text;
-  return fmt::format("{}; failing seeds: {}{}", text, fmt::join(failing, " "), violations_ > shown ? " ..." : "");
+  return fmt::format("{}; failing seeds: {}{}", text, fmt::join(failing, " "),
+                     violations_ > shown ? " ..." : "");
 }
 
 std::string Campaign::expectation_text() const {
   const std::string& finding = scenario_.expect.finding;
-  if (violations_ > 0) return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
+  if (violations_ > 0)
+    return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
   const std::string so_far = seeds_left_ > 0 ? "so far " : "";
   if (reports_.empty()) return "no seed has ended";
   if (finding.empty()) return so_far + "as expected: " + verdict_text("valid", impact());
-  const std::string metrics = fmt::format("{} found in {} of {}", finding, found(), seeds_text(reports_.size()));
+  const std::string metrics =
+      fmt::format("{} found in {} of {}", finding, found(), seeds_text(reports_.size()));
   if (found_enough()) return so_far + "as expected: " + metrics;
   if (seeds_left_ > 0) return so_far + metrics;
   return fmt::format("NOT as expected: {}, at least {} expected", metrics, must_be_found());
@@ -228,10 +254,12 @@ std::string Campaign::expectation_text() const {
 
 std::string Campaign::time_text(double wall_seconds) const {
   double simulated = 0;
-  for (const auto& [seed, report] : reports_) simulated += static_cast<double>(report.simulated_ns) * 1e-9;
+  for (const auto& [seed, report] : reports_)
+    simulated += static_cast<double>(report.simulated_ns) * 1e-9;
   const double seconds = std::max(wall_seconds, 1e-3);
-  return fmt::format("simulated {:.0f} s in {:.1f} s, {:.0f} times real time; {:.1f} seeds/s", simulated, wall_seconds,
-                     simulated / seconds, static_cast<double>(reports_.size()) / seconds);
+  return fmt::format("simulated {:.0f} s in {:.1f} s, {:.0f} times real time; {:.1f} seeds/s",
+                     simulated, wall_seconds, simulated / seconds,
+                     static_cast<double>(reports_.size()) / seconds);
 }
 
 // The cause of a failure needs the whole screen, so the brief output has these metrics only if
@@ -239,10 +267,12 @@ std::string Campaign::time_text(double wall_seconds) const {
 // or the outages of many seeds.
 std::vector<reports::Row> Campaign::service_rows() const {
   const bool is_single = size() == 1 && reports_.begin()->second.service;
-  std::vector<reports::Row> rows =
-      is_single ? reports::service_rows(*reports_.begin()->second.service) : reports::distribution_rows(statistics_);
+  std::vector<reports::Row> rows = is_single
+                                       ? reports::service_rows(*reports_.begin()->second.service)
+                                       : reports::distribution_rows(statistics_);
   std::size_t room = 0;
-  if (violations_ == 0 && statistics_.broken.empty()) room = is_single || !impact().any() ? rows.size() : 2;
+  if (violations_ == 0 && statistics_.broken.empty())
+    room = is_single || !impact().any() ? rows.size() : 2;
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i].brief = i < room;
   return rows;
 }
@@ -256,11 +286,13 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   }
 
   std::string name = scenario_.name;
-  if (!scenario_.bugs.empty()) name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
+  if (!scenario_.bugs.empty())
+    name += fmt::format(", with the bug {}", fmt::join(scenario_.bugs, " and "));
   std::vector<reports::Row> rows{{"scenario", name, true}};
   if (seeds_left_ > 0) rows.push_back({"interrupted", interruption_text(), true});
   rows.push_back({"seeds", counts_text(verdicts), verdicts.size() > 1});
-  if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty()) rows.push_back({"found", anomalies, true});
+  if (const std::string anomalies = anomalies_text(reports_); !anomalies.empty())
+    rows.push_back({"found", anomalies, true});
   std::ranges::move(tested_rows(reports_), std::back_inserter(rows));
   rows.push_back({"injected", counts_text(statistics_.faults), true});
   rows.push_back({"effects", counts_text(faults)});
@@ -280,7 +312,8 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
-  for (const reports::Row& row : scenario_.system->conditions(scenario_)) json["conditions"][row.label] = row.text;
+  for (const reports::Row& row : scenario_.system->conditions(scenario_))
+    json["conditions"][row.label] = row.text;
   for (const auto& [seed, report] : reports_) json["seeds"].push_back(public_json(report));
   return json;
 }
@@ -291,22 +324,25 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
   std::vector<reports::Row> facts = tested_rows(reports_);
   if (seeds_left_ > 0) facts.insert(facts.begin(), {"interrupted", interruption_text()});
   facts.push_back({"time", time_text(wall_seconds)});
-  reports::Overview overview{.name = scenario_.name,
-                             .verdict = word,
-                             .headline = metrics,
-                             .failed = code != ExitCode::ok && code != ExitCode::interrupted,
-                             .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
-                             .conditions = reports::facts_of(scenario_.system->conditions(scenario_)),
-                             .facts = reports::facts_of(facts),
-                             .command = std::move(command),
-                             .statistics = statistics_};
-  for (const std::string& bug : scenario_.bugs) overview.conditions.emplace_back("planted bug", bug);
-  for (const checkers::Rule& rule : scenario_.system->catalog().rules) overview.own_rules.emplace_back(rule.anomaly);
+  reports::Overview overview{
+      .name = scenario_.name,
+      .verdict = word,
+      .headline = metrics,
+      .failed = code != ExitCode::ok && code != ExitCode::interrupted,
+      .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
+      .conditions = reports::facts_of(scenario_.system->conditions(scenario_)),
+      .facts = reports::facts_of(facts),
+      .command = std::move(command),
+      .statistics = statistics_};
+  for (const std::string& bug : scenario_.bugs)
+    overview.conditions.emplace_back("planted bug", bug);
+  for (const checkers::Rule& rule : scenario_.system->catalog().rules)
+    overview.own_rules.emplace_back(rule.anomaly);
   return overview;
 }
 
-std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
-                                                    const std::function<std::string(std::uint64_t)>& command) const {
+std::vector<reports::TestCase> Campaign::test_cases(
+    const std::string& file, const std::function<std::string(std::uint64_t)>& command) const {
   using Status = reports::TestCase::Status;
   std::vector<reports::TestCase> cases;
   for (const auto& [seed, report] : reports_) {
@@ -323,20 +359,25 @@ std::vector<reports::TestCase> Campaign::test_cases(const std::string& file,
       continue;
     }
 
-    test.status = code == ExitCode::internal || code == ExitCode::not_deterministic ? Status::error : Status::failure;
+    test.status = code == ExitCode::internal || code == ExitCode::not_deterministic
+                      ? Status::error
+                      : Status::failure;
     std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
     if (!impact.empty()) test.message = impact + "; " + test.message;
-    test.details = fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
+    test.details =
+        fmt::format("to repeat it: {}\n{}\n{}", command(seed), report.divergence, report.details);
   }
 
   if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {
     const Status missing = seeds_left_ > 0 ? Status::skipped : Status::failure;
-    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : missing, "not-found",
-                     fmt::format("{} found in {}, at least {} expected", finding, seeds_text(found()), must_be_found())});
+    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : missing,
+                     "not-found",
+                     fmt::format("{} found in {}, at least {} expected", finding,
+                                 seeds_text(found()), must_be_found())});
   }
   if (seeds_left_ > 0)
-    cases.push_back(
-        {"the remaining seeds", file, Status::skipped, "", "interrupted with " + seeds_text(seeds_left_) + " not run"});
+    cases.push_back({"the remaining seeds", file, Status::skipped, "",
+                     "interrupted with " + seeds_text(seeds_left_) + " not run"});
   return cases;
 }
 

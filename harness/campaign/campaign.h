@@ -1,4 +1,5 @@
-// Campaign: the reports of many seeds of one scenario, and whether they are what the scenario expects.
+// Campaign: the reports of many seeds of one scenario, and whether they are what the scenario
+// expects.
 #pragma once
 
 #include <functional>
@@ -52,8 +53,8 @@ class Campaign {
   reports::Overview overview(double wall_seconds, std::string command) const;
   /// Returns a test case for each seed, and one for the finding that the scenario expects.
   /// `command` returns the command that repeats a seed of `file`.
-  std::vector<reports::TestCase> test_cases(const std::string& file,
-                                            const std::function<std::string(std::uint64_t)>& command) const;
+  std::vector<reports::TestCase> test_cases(
+      const std::string& file, const std::function<std::string(std::uint64_t)>& command) const;
   /// Requires: a report for `seed` was added.
   const SeedReport& report(std::uint64_t seed) const { return reports_.at(seed); }
 
@@ -77,7 +78,8 @@ class Campaign {
   std::uint64_t seeds_left_ = 0;
 };
 
-/// Returns the worse exit status. The order, worst first, is: internal error, not deterministic, safety, liveness, interrupted.
+/// Returns the worse exit status. The order, worst first, is: internal error, not deterministic,
+/// safety, liveness, interrupted.
 ExitCode worse_of(ExitCode a, ExitCode b);
 
 }  // namespace faultline::harness

@@ -18,7 +18,8 @@ struct Candidate {
   std::uint64_t seed = 0;
 };
 
-using RunScenario = std::function<RunOutcome(const harness::Scenario& scenario, std::uint64_t seed)>;
+using RunScenario =
+    std::function<RunOutcome(const harness::Scenario& scenario, std::uint64_t seed)>;
 
 struct OutcomeEvents {
   std::function<void(std::size_t index, const RunOutcome& outcome)> on_outcome;
@@ -30,6 +31,7 @@ struct OutcomeEvents {
   PoolEvents of_pool() const;
 };
 
-void run_candidates(std::span<const Candidate> candidates, unsigned jobs, const RunScenario& run, const OutcomeEvents& events);
+void run_candidates(std::span<const Candidate> candidates, unsigned jobs, const RunScenario& run,
+                    const OutcomeEvents& events);
 
 }  // namespace faultline::harness

@@ -12,7 +12,8 @@ void list_fields(const reports::JsonFields& field, Subject& it) {
 }
 
 void list_fields(const reports::JsonFields& field, RunEvent& it) {
-  field("kind", it.kind)("node", it.node)("text", it.text)("subjects", it.subjects)("weight", it.weight)("role", it.role);
+  field("kind", it.kind)("node", it.node)("text", it.text)("subjects", it.subjects)(
+      "weight", it.weight)("role", it.role);
   field("at_ns", it.at)("offsets", it.offsets)("because_of", it.because_of);
 }
 
@@ -22,24 +23,32 @@ namespace faultline::harness {
 
 using reports::JsonFields;
 
-void list_fields(const JsonFields& field, Reason& it) { field("rule", it.rule)("variant", it.variant); }
-void list_fields(const JsonFields& field, Interest& it) { field("subject", it.subject)("least", it.least); }
+void list_fields(const JsonFields& field, Reason& it) {
+  field("rule", it.rule)("variant", it.variant);
+}
+void list_fields(const JsonFields& field, Interest& it) {
+  field("subject", it.subject)("least", it.least);
+}
 void list_fields(const JsonFields& field, WitnessSpan& it) {
   field("subject", it.subject)("from_ns", it.from)("until_ns", it.until);
 }
 
 void list_fields(const JsonFields& field, RunOutcome& it) {
-  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash)("impact", it.impact);
+  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash)("impact",
+                                                                                        it.impact);
 }
 
 void list_fields(const JsonFields& field, Violation& it) {
-  field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns", it.at);
-  field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)("witness", it.witness)("spans", it.spans);
+  field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns",
+                                                                                       it.at);
+  field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
+      "witness", it.witness)("spans", it.spans);
   field("interests", it.interests)("remedy", it.remedy);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {
-  field("violations", it.violations)("outcome", it.outcome)("simulated_ns", it.simulated)("trace_events", it.trace_events);
+  field("violations", it.violations)("outcome", it.outcome)("simulated_ns", it.simulated)(
+      "trace_events", it.trace_events);
 }
 
 namespace {

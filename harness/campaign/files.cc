@@ -24,13 +24,15 @@ bool write_file(const std::filesystem::path& path, std::string_view content) {
 
 }  // namespace
 
-Error unwritable(const std::filesystem::path& path) { return Error(Errc::io_error, path.string() + ": cannot be written"); }
+Error unwritable(const std::filesystem::path& path) {
+  return Error(Errc::io_error, path.string() + ": cannot be written");
+}
 
 bool is_stream(const std::filesystem::path& path) {
   const std::string text = path.string();
   std::error_code ignored;
-  return text.starts_with("/dev/std") || text.starts_with("/dev/fd/") || text.starts_with("/proc/self/fd/") ||
-         std::filesystem::is_other(path, ignored);
+  return text.starts_with("/dev/std") || text.starts_with("/dev/fd/") ||
+         text.starts_with("/proc/self/fd/") || std::filesystem::is_other(path, ignored);
 }
 
 std::filesystem::path draft_of(const std::filesystem::path& path) {
@@ -64,12 +66,14 @@ Result<std::string> load_text(const std::filesystem::path& path, std::size_t byt
   if (failure) return Error(Errc::io_error, path.string() + ": " + failure.message());
   std::string text(std::min(size, bytes), '\0');
   std::ifstream file(path, std::ios::binary);
-  file.seekg(static_cast<std::streamoff>(size - text.size())).read(text.data(), static_cast<std::streamsize>(text.size()));
+  file.seekg(static_cast<std::streamoff>(size - text.size()))
+      .read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!file) return Error(Errc::io_error, path.string() + ": cannot be read");
   return text;
 }
 
-Result<std::string> load_text_in(const std::string& folder, const std::string& name, std::size_t bytes) {
+Result<std::string> load_text_in(const std::string& folder, const std::string& name,
+                                 std::size_t bytes) {
   return load_text(std::filesystem::path(folder) / name, bytes);
 }
 
@@ -77,15 +81,19 @@ Result<std::string> read_whole_input(const std::string& path) {
   // The scenario of a long run holds some thousand faults, which are a few hundred kilobytes.
   constexpr std::size_t bytes_max = 16 << 20;
   const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(path.c_str(), "rb"));
-  if (!input) return Error(errno == ENOENT ? Errc::not_found : Errc::io_error, path + ": " + std::strerror(errno));
+  if (!input)
+    return Error(errno == ENOENT ? Errc::not_found : Errc::io_error,
+                 path + ": " + std::strerror(errno));
 
   std::string text;
   std::array<char, 16 * 1024> block{};
   while (const std::size_t count = std::fread(block.data(), 1, block.size(), input.get())) {
     text.append(block.data(), count);
-    if (text.size() > bytes_max) return Error(Errc::too_large, path + ": this input is larger than the limit of 16 MiB");
+    if (text.size() > bytes_max)
+      return Error(Errc::too_large, path + ": this input is larger than the limit of 16 MiB");
   }
-  if (std::ferror(input.get()) != 0) return Error(Errc::io_error, path + ": " + std::strerror(errno));
+  if (std::ferror(input.get()) != 0)
+    return Error(Errc::io_error, path + ": " + std::strerror(errno));
   return text;
 }
 

@@ -30,7 +30,8 @@ Result<> save_text(const std::filesystem::path& path, std::string_view content);
 /// io_error.
 Result<std::string> load_text(const std::filesystem::path& path, std::size_t bytes = 16 << 20);
 /// Like load_text(), but `name` is either relative to `folder` or an absolute path.
-Result<std::string> load_text_in(const std::string& folder, const std::string& name, std::size_t bytes);
+Result<std::string> load_text_in(const std::string& folder, const std::string& name,
+                                 std::size_t bytes);
 
 /// Reads a whole file or pipe. Errors: not_found, io_error; too_large beyond 16 MiB. Each error
 /// detail begins with the path.

@@ -21,7 +21,8 @@ constexpr std::string_view any_content = "*";
 // Workers write into one folder at the same time, and each of them rewrites the list.
 class FolderLock {
  public:
-  explicit FolderLock(const std::filesystem::path& folder) : descriptor_(::open(folder.c_str(), O_RDONLY | O_CLOEXEC)) {
+  explicit FolderLock(const std::filesystem::path& folder)
+      : descriptor_(::open(folder.c_str(), O_RDONLY | O_CLOEXEC)) {
     ::flock(descriptor_, LOCK_EX);
   }
   ~FolderLock() { ::close(descriptor_); }
@@ -42,7 +43,9 @@ std::string text_or_nothing(const std::filesystem::path& path) {
 }
 
 /// The hash covers the last 16 MiB of a longer file.
-std::string content_hash(const std::filesystem::path& path) { return fmt::format("{:016x}", hash_text(text_or_nothing(path))); }
+std::string content_hash(const std::filesystem::path& path) {
+  return fmt::format("{:016x}", hash_text(text_or_nothing(path)));
+}
 
 std::string list_entry(std::string_view hash, const std::filesystem::path& path) {
   return fmt::format("{} {}", hash, path.filename().string());
@@ -65,11 +68,14 @@ bool belongs_to_user(const std::filesystem::path& path) {
   if (std::filesystem::is_empty(path, ignored)) return false;
 
   const std::vector<std::string> entries = list_entries(folder_of_output(path));
-  const auto is_listed = [&](std::string_view hash) { return std::ranges::count(entries, list_entry(hash, path)) > 0; };
+  const auto is_listed = [&](std::string_view hash) {
+    return std::ranges::count(entries, list_entry(hash, path)) > 0;
+  };
   return !is_listed(any_content) && !is_listed(content_hash(path));
 }
 
-// The list is written before the file is replaced. It keeps the old hash too, in case the process is killed in between.
+// The list is written before the file is replaced. It keeps the old hash too, in case the process
+// is killed in between.
 Result<> add_to_list(const std::filesystem::path& path, std::string_view hash) {
   const std::filesystem::path folder = folder_of_output(path);
   const std::string old_entry = list_entry(content_hash(path), path);
@@ -81,14 +87,16 @@ Result<> add_to_list(const std::filesystem::path& path, std::string_view hash) {
   return replace_file(folder / list_name, text);
 }
 
-Result<> put_in_place(const std::filesystem::path& draft, const std::filesystem::path& path, std::string_view hash) {
+Result<> put_in_place(const std::filesystem::path& draft, const std::filesystem::path& path,
+                      std::string_view hash) {
   const FolderLock lock(folder_of_output(path));
   TRY(check_output(path));
   TRY(add_to_list(path, hash));
   return std::rename(draft.c_str(), path.c_str()) == 0 ? Result<>() : unwritable(path);
 }
 
-Result<> write_to(const std::filesystem::path& file, const std::function<Result<>(std::ostream&)>& write,
+Result<> write_to(const std::filesystem::path& file,
+                  const std::function<Result<>(std::ostream&)>& write,
                   const std::filesystem::path& name_in_errors) {
   std::ofstream stream(file, std::ios::binary);
   if (stream) TRY(write(stream));
@@ -106,12 +114,13 @@ std::function<Result<>(std::ostream&)> writer_of(std::string_view content) {
 
 Result<> check_output(const std::filesystem::path& path) {
   if (!belongs_to_user(path)) return {};
-  return Error(
-      Errc::already_exists,
-      path.string() + " was not written by Faultline, or was changed since, so it is not overwritten. Move it, or give another --out");
+  return Error(Errc::already_exists, path.string() +
+                                         " was not written by Faultline, or was changed since, so "
+                                         "it is not overwritten. Move it, or give another --out");
 }
 
-Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<std::string>& names) {
+Result<> prepare_folder(const std::filesystem::path& folder,
+                        const std::vector<std::string>& names) {
   const std::filesystem::path draft = draft_of(folder / list_name);
   std::error_code ignored;
   if (!std::ofstream(draft) || !std::filesystem::remove(draft, ignored)) return unwritable(folder);
@@ -120,7 +129,8 @@ Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<s
   return {};
 }
 
-Result<> write_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write) {
+Result<> write_output(const std::filesystem::path& path,
+                      const std::function<Result<>(std::ostream&)>& write) {
   TRY(check_output(path));
 
   const std::filesystem::path draft = draft_of(path);
@@ -136,7 +146,8 @@ Result<> save_output(const std::filesystem::path& path, std::string_view content
   return write_output(path, writer_of(content));
 }
 
-Result<> write_named_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write) {
+Result<> write_named_output(const std::filesystem::path& path,
+                            const std::function<Result<>(std::ostream&)>& write) {
   return is_stream(path) ? write_to(path, write, path) : write_output(path, write);
 }
 

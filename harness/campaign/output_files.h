@@ -20,20 +20,24 @@ namespace faultline::harness {
 /// Errors: already_exists, with the remedy, if the user has a file at `path`.
 Result<> check_output(const std::filesystem::path& path);
 
-/// Makes the folder, tries to write in it, and checks each of the `names` in it. A command calls this before its work, so that
-/// the user does not wait for a result that cannot be written. Errors: already_exists, io_error.
-Result<> prepare_folder(const std::filesystem::path& folder, const std::vector<std::string>& names = {});
+/// Makes the folder, tries to write in it, and checks each of the `names` in it. A command calls
+/// this before its work, so that the user does not wait for a result that cannot be written.
+/// Errors: already_exists, io_error.
+Result<> prepare_folder(const std::filesystem::path& folder,
+                        const std::vector<std::string>& names = {});
 
 /// Writes the file atomically, so that a reader never sees a partial file. Creates the folder if it
 /// is missing.
 /// Errors: already_exists, io_error, or the error of `write`. After an error, the old file is
 /// unchanged.
-Result<> write_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
+Result<> write_output(const std::filesystem::path& path,
+                      const std::function<Result<>(std::ostream&)>& write);
 Result<> save_output(const std::filesystem::path& path, std::string_view content);
 
 /// Like write_output(), but for a path that the user has named. The path may also be a device or a
 /// pipe, such as /dev/stdout.
-Result<> write_named_output(const std::filesystem::path& path, const std::function<Result<>(std::ostream&)>& write);
+Result<> write_named_output(const std::filesystem::path& path,
+                            const std::function<Result<>(std::ostream&)>& write);
 Result<> save_named_output(const std::filesystem::path& path, std::string_view content);
 
 /// Creates an empty file that still belongs to Faultline after data is appended to it. Errors:

@@ -13,8 +13,11 @@ Result<> in_own_process(const std::function<Result<>()>& work) {
   const auto on_result = [&](std::uint64_t, const std::string& problem) {
     outcome = problem.empty() ? Result<>() : Error(Errc::io_error, problem.substr(1));
   };
-  const auto on_crash = [&](std::uint64_t, const std::string& how) { outcome = Error(Errc::internal, how); };
-  run_in_workers({0, 0}, 1, result, {.on_result = on_result, .on_crash = on_crash, .on_tick = [] {}});
+  const auto on_crash = [&](std::uint64_t, const std::string& how) {
+    outcome = Error(Errc::internal, how);
+  };
+  run_in_workers({0, 0}, 1, result,
+                 {.on_result = on_result, .on_crash = on_crash, .on_tick = [] {}});
   return outcome;
 }
 

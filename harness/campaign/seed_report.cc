@@ -29,8 +29,9 @@ std::string rounded(Duration duration) {
 }
 
 std::string fault_line(const harness::FaultSpec& fault) {
-  std::string line = fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),
-                                 harness::info_of(fault.kind).name, fault.node.empty() ? "all nodes" : fault.node);
+  std::string line =
+      fmt::format("  {:>14}  {:<20} {}", checkers::seconds_text(Time(fault.at.low)),
+                  harness::info_of(fault.kind).name, fault.node.empty() ? "all nodes" : fault.node);
   if (!fault.peer.empty()) line += " <> " + fault.peer;
   const auto add = [&](const char* key, const auto& value) {
     if (value) line += fmt::format(", {} {}", key, rounded(value->low));
@@ -56,8 +57,9 @@ ordered_json examples_of(const harness::RunResult& result) {
 }  // namespace
 
 bool SeedReport::failed(std::string_view anomaly) const {
-  return std::any_of(counts.begin(), counts.end(),
-                     [&](const checkers::AnomalyCount& count) { return count.failure && count.anomaly == anomaly; });
+  return std::any_of(counts.begin(), counts.end(), [&](const checkers::AnomalyCount& count) {
+    return count.failure && count.anomaly == anomaly;
+  });
 }
 
 std::string bug_text(const System& system, std::string_view name) {
@@ -71,7 +73,8 @@ std::string details_of(const harness::RunResult& result) {
   std::ranges::move(result.tolerated_losses(), std::back_inserter(all.findings));
   all.counts = result.counts;
   std::string text;
-  for (const std::string& name : result.sampled.bugs) text += bug_text(*result.sampled.system, name);
+  for (const std::string& name : result.sampled.bugs)
+    text += bug_text(*result.sampled.system, name);
   text += reports::findings_text(all, result.log_history());
   if (!result.sampled.faults.empty()) text += fmt::format("\nfaults of seed {}:\n", result.seed);
   std::size_t lines = 0;
@@ -119,11 +122,13 @@ SeedReport report_of(const harness::RunResult& result) {
 
 std::string verdict_word(const SeedReport& report) {
   if (!report.crash.empty()) return "crashed";
-  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.impact) : "not deterministic";
+  return report.divergence.empty() ? verdict_text(to_string(report.outcome), report.impact)
+                                   : "not deterministic";
 }
 
 reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed) {
-  reports::Statistics statistics{.outcomes = {{verdict_word(report), 1}}, .examined = report.examined};
+  reports::Statistics statistics{.outcomes = {{verdict_word(report), 1}},
+                                 .examined = report.examined};
   if (seed) statistics.outcomes.front().seeds = {*seed};
   for (const checkers::AnomalyCount& count : report.counts)
     (count.failure ? statistics.broken : statistics.tolerated)[count.anomaly] = 1;
@@ -142,7 +147,8 @@ ordered_json public_json(const SeedReport& report) {
 
   json["verdict"] = to_string(report.outcome);
   json["harm"] = report.impact;
-  if (std::optional<checkers::Service> service = report.service) reports::JsonFields{json, false}("service", service);
+  if (std::optional<checkers::Service> service = report.service)
+    reports::JsonFields{json, false}("service", service);
   json["hash"] = fmt::format("0x{:016x}", report.hash);
   json["events"] = report.events;
   json["simulated_ns"] = report.simulated_ns;
@@ -164,7 +170,8 @@ ordered_json public_json(const SeedReport& report) {
 
   json["findings"] = ordered_json::parse(report.findings);
   if (report.is_log) json["tested"] = reports::vacuity_json(report.vacuity);
-  for (const Exemption& exemption : report.exemptions) json["not_demanded"][exemption.subject] = exemption.reason;
+  for (const Exemption& exemption : report.exemptions)
+    json["not_demanded"][exemption.subject] = exemption.reason;
   if (!report.divergence.empty()) json["divergence"] = report.divergence;
   return json;
 }
@@ -191,8 +198,10 @@ SeedReport seed_report_from_json(const std::string& text) {
   }
 
   json.at("mask").get_to(report.mask);
-  for (const auto& [kind, count] : json.at("ordered").items()) report.ordered.push_back({kind, count});
-  for (const auto& [kind, count] : json.at("faults").items()) report.faults.push_back({kind, count});
+  for (const auto& [kind, count] : json.at("ordered").items())
+    report.ordered.push_back({kind, count});
+  for (const auto& [kind, count] : json.at("faults").items())
+    report.faults.push_back({kind, count});
 
   report.findings = reports::json_text(json.at("findings"));
   report.is_log = json.contains("tested");
@@ -205,7 +214,8 @@ SeedReport seed_report_from_json(const std::string& text) {
   const ordered_json metrics = json.value("figures", ordered_json::object());
   for (const auto& [id, noun] : metrics.items()) report.metrics.push_back({id, noun, json.at(id)});
   const ordered_json exemptions = json.value("not_demanded", ordered_json::object());
-  for (const auto& [subject_name, reason] : exemptions.items()) report.exemptions.push_back({subject_name, reason});
+  for (const auto& [subject_name, reason] : exemptions.items())
+    report.exemptions.push_back({subject_name, reason});
 
   json.at("details").get_to(report.details);
   json.at("divergence").get_to(report.divergence);

@@ -39,7 +39,7 @@ struct SeedReport {
   /// impact.
   std::string details;
   std::string divergence;  // How the second run of --twice diverged. Empty if it did not.
-  std::string crash;       // How the seed's worker died. If this is set, everything else is unknown.
+  std::string crash;  // How the seed's worker died. If this is set, everything else is unknown.
 
   bool failed(std::string_view anomaly) const;
 };

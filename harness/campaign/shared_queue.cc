@@ -18,7 +18,8 @@ struct MessageHead {
 }  // namespace
 
 SharedQueue::SharedQueue()
-    : fd_(::memfd_create("queue", MFD_CLOEXEC)), usable_(fd_ >= 0 && ::fcntl(fd_, F_SETFL, O_APPEND) == 0) {}
+    : fd_(::memfd_create("queue", MFD_CLOEXEC)),
+      usable_(fd_ >= 0 && ::fcntl(fd_, F_SETFL, O_APPEND) == 0) {}
 
 SharedQueue::~SharedQueue() {
   if (fd_ >= 0) ::close(fd_);
@@ -36,7 +37,8 @@ std::optional<SharedQueue::Message> SharedQueue::pop() {
   MessageHead head{};
   if (!read_at(taken_bytes_, &head, sizeof(head))) return std::nullopt;
   Message message{head.tag, std::string(head.bytes, '\0')};
-  if (!read_at(taken_bytes_ + sizeof(head), message.text.data(), message.text.size())) return std::nullopt;
+  if (!read_at(taken_bytes_ + sizeof(head), message.text.data(), message.text.size()))
+    return std::nullopt;
   taken_bytes_ += sizeof(head) + message.text.size();
   return message;
 }

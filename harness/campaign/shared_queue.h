@@ -1,6 +1,8 @@
-// SharedQueue: a file in memory to which forked processes append messages, and from which their ancestor reads them.
+// SharedQueue: a file in memory to which forked processes append messages, and from which their
+// ancestor reads them.
 //
-// Unlike a pipe it never makes a writer wait, and messages of several writers do not mix, whatever their size.
+// Unlike a pipe it never makes a writer wait, and messages of several writers do not mix, whatever
+// their size.
 #pragma once
 
 #include <cstddef>

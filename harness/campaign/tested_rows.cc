@@ -67,17 +67,21 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   }
   if (!metrics.empty()) rows.push_back({"counted", metrics_text(metrics), rows.empty()});
   if (!refused_calls.empty())
-    rows.push_back({"not simulated", fmt::format("system calls that failed: {}", fmt::join(refused_calls, ", ")), true});
+    rows.push_back({"not simulated",
+                    fmt::format("system calls that failed: {}", fmt::join(refused_calls, ", ")),
+                    true});
 
   // The exemptions of one seed are named. Those of many seeds are counted by their reason.
   std::map<std::string, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {
-      if (seeds.size() == 1) rows.push_back({"not demanded", exemption.subject + ": " + exemption.reason});
+      if (seeds.size() == 1)
+        rows.push_back({"not demanded", exemption.subject + ": " + exemption.reason});
       if (seeds.size() > 1) ++reasons[exemption.reason];
     }
   }
-  for (const auto& [reason, times] : reasons) rows.push_back({"not demanded", fmt::format("{}: {}", times, reason)});
+  for (const auto& [reason, times] : reasons)
+    rows.push_back({"not demanded", fmt::format("{}: {}", times, reason)});
   return rows;
 }
 

@@ -30,7 +30,9 @@ struct Board {
 struct Header {
   std::uint64_t seed;
   std::uint64_t bytes;
-  std::uint64_t started;  // The value 1 announces the start of a seed and has no payload. With 0, the seed's result follows.
+  // The value 1 announces the start of a seed and has no payload. With 0, the seed's result
+  // follows.
+  std::uint64_t started;
 };
 
 void write_all(int fd, const void* data, std::size_t bytes) {
@@ -69,7 +71,8 @@ void empty(int fd) {
 
 std::string how_it_ended(int status) {
   if (WIFSIGNALED(status)) {
-    return "killed by signal " + std::to_string(WTERMSIG(status)) + " (" + ::strsignal(WTERMSIG(status)) + ")";
+    return "killed by signal " + std::to_string(WTERMSIG(status)) + " (" +
+           ::strsignal(WTERMSIG(status)) + ")";
   }
   return "exited with status " + std::to_string(WEXITSTATUS(status));
 }
@@ -77,7 +80,8 @@ std::string how_it_ended(int status) {
 // Returns the first line of a file, truncated to fit in a message.
 std::string first_line_of(int fd) {
   std::string line(200, '\0');
-  line.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, line.data(), line.size(), 0), 0)));
+  line.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, line.data(), line.size(), 0), 0)));
   return line.substr(0, line.find('\n'));
 }
 
@@ -85,13 +89,15 @@ std::string end_of_file(int fd) {
   constexpr off_t most_bytes = 20'000;
   std::string text(most_bytes, '\0');
   const off_t begin = std::max<off_t>(::lseek(fd, 0, SEEK_END) - most_bytes, 0);
-  text.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, text.data(), text.size(), begin), 0)));
+  text.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::pread(fd, text.data(), text.size(), begin), 0)));
   return text;
 }
 
 class Pool {
  public:
-  Pool(SeedRange seeds, const std::function<std::string(std::uint64_t)>& work, const PoolEvents& events, Board& board)
+  Pool(SeedRange seeds, const std::function<std::string(std::uint64_t)>& work,
+       const PoolEvents& events, Board& board)
       : seeds_(seeds), work_(work), events_(events), board_(board) {}
 
   bool run(unsigned jobs) {
@@ -217,19 +223,24 @@ class Pool {
 
 }  // namespace
 
-bool died_of(const std::string& how, int signal) { return how.starts_with(cause_of_death(W_EXITCODE(0, signal), -1)); }
+bool died_of(const std::string& how, int signal) {
+  return how.starts_with(cause_of_death(W_EXITCODE(0, signal), -1));
+}
 
 std::string cause_of_death(int status, int words) {
   const std::string said = words >= 0 ? first_line_of(words) : std::string();
   return how_it_ended(status) + (said.empty() ? "" : ": " + said);
 }
 
-bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t)>& work,
+bool run_in_workers(SeedRange seeds, unsigned jobs,
+                    const std::function<std::string(std::uint64_t)>& work,
                     const PoolEvents& events) {
-  void* shared = ::mmap(nullptr, sizeof(Board), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  void* shared =
+      ::mmap(nullptr, sizeof(Board), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) return false;
   auto* board = new (shared) Board{seeds.first};
-  const auto wanted = static_cast<unsigned>(std::min<std::uint64_t>(std::max(jobs, 1u), seeds.size()));
+  const auto wanted =
+      static_cast<unsigned>(std::min<std::uint64_t>(std::max(jobs, 1u), seeds.size()));
   const bool started = Pool(seeds, work, events, *board).run(wanted);
   ::munmap(shared, sizeof(Board));
   return started;

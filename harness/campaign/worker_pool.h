@@ -33,12 +33,14 @@ struct PoolEvents {
   /// If true, workers write nothing to the stderr of this process. When a worker dies, the first
   /// line that it wrote about its last seed is added to the cause of death.
   bool quiet = false;
-  /// Called before on_crash if the workers are quiet, with the end of what the worker wrote to stderr about that seed.
+  /// Called before on_crash if the workers are quiet, with the end of what the worker wrote to
+  /// stderr about that seed.
   std::function<void(std::string words)> on_last_words{};
 };
 
 /// Runs `work` for every seed, in `jobs` processes. Returns: false if no process could be started.
-bool run_in_workers(SeedRange seeds, unsigned jobs, const std::function<std::string(std::uint64_t seed)>& work,
+bool run_in_workers(SeedRange seeds, unsigned jobs,
+                    const std::function<std::string(std::uint64_t seed)>& work,
                     const PoolEvents& events);
 
 /// Describes how a process died, in the form that on_crash receives. `status` comes from waitpid().

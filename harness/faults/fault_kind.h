@@ -89,14 +89,15 @@ struct FaultInfo {
   std::optional<Range<Duration>> lasts = {};          // "for"
   std::optional<Range<Duration>> restart_after = {};  // The time that the node stays down.
   std::optional<Range<Duration>> latency = {};  // The latency that is added to each operation.
-  std::optional<Range<Duration>> by = {};  // The size of a clock jump, which may be negative.
+  std::optional<Range<Duration>> by = {};       // The size of a clock jump, which may be negative.
   std::optional<Range<std::int64_t>> count = {};  // The number of pages, sectors or writes.
-  std::optional<Range<std::int64_t>> ppm = {};  // The clock drift in parts per million, which may be negative.
+  /// The clock drift in parts per million, which may be negative.
+  std::optional<Range<std::int64_t>> ppm = {};
   std::optional<Range<std::int64_t>> factor = {};  // The slowdown factor.
-  std::optional<Ratio> share = {};                    // The fraction of operations that are affected.
-  bool takes_node = true;                             // If false, the fault hits all nodes.
-  bool takes_peer = false;                            // The fault acts between two nodes.
-  bool takes_path = false;                            // The fault hits files whose path contains the given text.
+  std::optional<Ratio> share = {};                 // The fraction of operations that are affected.
+  bool takes_node = true;                          // If false, the fault hits all nodes.
+  bool takes_peer = false;                         // The fault acts between two nodes.
+  bool takes_path = false;  // The fault hits files whose path contains the given text.
 };
 
 std::span<const FaultInfo> fault_infos();
@@ -108,8 +109,12 @@ bool needs_system(FaultKind kind);
 /// Returns whether the fault happens between an unmodified program and the servers.
 inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
 /// After such a fault, a run is beyond the fault model (Run::is_beyond_fault_model()).
-inline bool is_of_operator(FaultKind kind) { return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery; }
-inline bool holds_message(FaultKind kind) { return kind == FaultKind::hold_request || kind == FaultKind::hold_response; }
+inline bool is_of_operator(FaultKind kind) {
+  return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery;
+}
+inline bool holds_message(FaultKind kind) {
+  return kind == FaultKind::hold_request || kind == FaultKind::hold_response;
+}
 inline bool hits_directory(FaultKind kind) {
   return kind == FaultKind::directory_failure || kind == FaultKind::directory_loss;
 }

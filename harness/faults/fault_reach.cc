@@ -10,7 +10,9 @@ namespace {
 
 using NodeSpan = std::span<const std::string>;
 
-bool is_among(const NodeNames& names, const std::string& node) { return std::ranges::find(names, node) != names.end(); }
+bool is_among(const NodeNames& names, const std::string& node) {
+  return std::ranges::find(names, node) != names.end();
+}
 
 bool hits_clients(FaultKind kind) {
   const bool of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
@@ -24,7 +26,8 @@ bool is_nothing(const std::optional<Range<T>>& range) {
 }
 
 std::optional<Miss> miss_of_values(const FaultParameters& fault) {
-  if (fault.share && fault.share->numerator == 0) return Miss{"share", "a share of 0 affects nothing"};
+  if (fault.share && fault.share->numerator == 0)
+    return Miss{"share", "a share of 0 affects nothing"};
   if (is_nothing(fault.lasts)) return Miss{"for", "a fault with a duration of 0 affects nothing"};
   if (is_nothing(fault.latency)) return Miss{"latency", "an added delay of 0s is not a fault"};
   if (is_nothing(fault.by)) return Miss{"by", "a clock that jumps by 0s does not jump"};
@@ -39,14 +42,16 @@ NodeSpan nodes_meant_by(const Topology& topology, const std::string& word) {
   if (word == actor || word == subject) return topology.servers;
   if (const NodeSet* set = find_set(topology, word)) return set->nodes;
   if (const NodeRole* role = find_role(topology, word)) return role->holders;
-  return is_among(topology.servers, word) || is_among(topology.clients, word) ? NodeSpan(&word, 1) : NodeSpan();
+  return is_among(topology.servers, word) || is_among(topology.clients, word) ? NodeSpan(&word, 1)
+                                                                              : NodeSpan();
 }
 
 std::string no_such_node(const std::string& word) {
   return word == "clients" ? "there are no clients" : "there is no node '" + word + "'";
 }
 
-std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const std::string& node) {
+std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind,
+                                 const std::string& node) {
   const NodeSpan affected = nodes_meant_by(topology, node);
   if (affected.empty()) return Miss{"node", no_such_node(node)};
   const auto is_client = [&](const std::string& name) { return is_among(topology.clients, name); };
@@ -54,11 +59,14 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind, const
     return Miss{"node", "a list must have only servers or only clients: write two faults"};
   const bool is_program = is_among(topology.programs, affected.front());
   if (is_of_program(kind) && !is_program)
-    return Miss{"node", "'" + std::string(info_of(kind).name) + "' applies to programs only: set node = \"clients\""};
+    return Miss{"node", "'" + std::string(info_of(kind).name) +
+                            "' applies to programs only: set node = \"clients\""};
   const bool suits_program = is_program && (kind == FaultKind::stop || kind == FaultKind::wipe);
   if (is_among(topology.clients, affected.front()) && !hits_clients(kind) && !suits_program) {
-    return Miss{"node", "'" + std::string(info_of(kind).name) +
-                            "' applies to servers only: the disks and addresses of clients are not under test"};
+    return Miss{
+        "node",
+        "'" + std::string(info_of(kind).name) +
+            "' applies to servers only: the disks and addresses of clients are not under test"};
   }
   const NodeRole* role = find_role(topology, node);
   if (role == nullptr || !role->why_vacant) return std::nullopt;
@@ -75,10 +83,12 @@ bool are_connected(const Topology& topology, const std::string& node, const std:
 
 std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters& fault) {
   const NodeSpan affected = nodes_meant_by(topology, fault.node);
-  const NodeSpan peers = fault.peer.empty() ? NodeSpan(topology.servers) : nodes_meant_by(topology, fault.peer);
+  const NodeSpan peers =
+      fault.peer.empty() ? NodeSpan(topology.servers) : nodes_meant_by(topology, fault.peer);
   if (peers.empty()) return Miss{"peer", no_such_node(fault.peer)};
   bool others = false;
-  for (const NodeSpan some : {peers, fault.peer.empty() ? NodeSpan(topology.clients) : NodeSpan()}) {
+  for (const NodeSpan some :
+       {peers, fault.peer.empty() ? NodeSpan(topology.clients) : NodeSpan()}) {
     for (const std::string& node : affected) {
       for (const std::string& peer : some) {
         if (are_connected(topology, node, peer)) return std::nullopt;
@@ -86,10 +96,13 @@ std::optional<Miss> miss_of_peer(const Topology& topology, const FaultParameters
       }
     }
   }
-  if (!others) return Miss{"peer", "'" + affected.front() + "' has no link to itself: name another node"};
+  if (!others)
+    return Miss{"peer", "'" + affected.front() + "' has no link to itself: name another node"};
   const bool node_is_client = is_among(topology.clients, affected.front());
-  if (node_is_client && is_among(topology.clients, peers.front())) return Miss{"peer", "clients do not talk to each other"};
-  return Miss{"peer", "clients do not talk to " + (node_is_client ? peers.front() : affected.front())};
+  if (node_is_client && is_among(topology.clients, peers.front()))
+    return Miss{"peer", "clients do not talk to each other"};
+  return Miss{"peer",
+              "clients do not talk to " + (node_is_client ? peers.front() : affected.front())};
 }
 
 // File names contain offsets, epochs and indices, so any number may appear in them.
@@ -116,16 +129,20 @@ std::optional<Miss> miss_of_path(const Topology& topology, const std::string& pa
       if (std::ranges::count(known, part) == 0) known.push_back(part);
     }
   }
-  return Miss{"path", "no file of a server has this text in its path: " + unknown_word("path", path, known)};
+  return Miss{"path", "no file of a server has this text in its path: " +
+                          unknown_word("path", path, known)};
 }
 
 }  // namespace
 
-std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind, const FaultParameters& fault) {
+std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind,
+                            const FaultParameters& fault) {
   const FaultInfo& info = info_of(kind);
   if (needs_system(kind) && std::ranges::count(topology.own_faults, kind) == 0)
-    return Miss{"kind",
-                "'" + std::string(info.name) + "' needs the help of the system under test, which offers none in this scenario"};
+    return Miss{
+        "kind",
+        "'" + std::string(info.name) +
+            "' needs the help of the system under test, which offers none in this scenario"};
   if (std::optional<Miss> found = miss_of_values(fault)) return found;
   if (!info.takes_node) return std::nullopt;
   const Probe* probe = fault.node == actor ? system.catalog().find_probe(fault.when) : nullptr;
@@ -134,7 +151,8 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
   if (std::optional<Miss> found = miss_of_node(topology, kind, aimed.node)) return found;
   if (kind == FaultKind::copy_directory) {
     const NodeSpan sources = nodes_meant_by(topology, fault.peer);
-    if (!sources.empty() && is_among(topology.clients, sources.front())) return Miss{"peer", "only servers have a directory"};
+    if (!sources.empty() && is_among(topology.clients, sources.front()))
+      return Miss{"peer", "only servers have a directory"};
     if (topology.servers.size() == 1) return Miss{"peer", "there is no other server"};
   }
   if (info.takes_peer) return miss_of_peer(topology, aimed);

@@ -9,11 +9,14 @@ namespace {
 // The polling interval of a fault that waits for its target.
 constexpr Duration wait_interval = 200us;
 
-bool is_network(FaultKind kind) { return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network; }
+bool is_network(FaultKind kind) {
+  return kind >= FaultKind::packet_loss && kind <= FaultKind::slow_network;
+}
 
 bool is_unlisted(FaultKind kind) {
-  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network || kind == FaultKind::stop || is_of_program(kind) ||
-         hits_directory(kind) || holds_message(kind) || is_of_operator(kind);
+  return kind == FaultKind::slow_disk || kind == FaultKind::slow_network ||
+         kind == FaultKind::stop || is_of_program(kind) || hits_directory(kind) ||
+         holds_message(kind) || is_of_operator(kind);
 }
 
 void lengthen(sim::Delay& delay, Duration by) {
@@ -57,8 +60,9 @@ void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
 
 }  // namespace
 
-Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
-                 const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnInjection& on_injection)
+Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed,
+                 const Topology& topology, const std::map<std::string, sim::NodeId>& nodes,
+                 Deployment& deployment, const OnInjection& on_injection)
     : world_(world),
       scenario_(scenario),
       seed_(seed),
@@ -85,7 +89,8 @@ void Nemesis::begin(std::size_t index) {
   if (names.empty()) {
     world_.schedule(after(world_.now(), wait_interval), [this, index] { begin(index); });
   } else {
-    world_.schedule(after(world_.now(), fault.delay->low), [this, index, names] { inject_on(index, names); });
+    world_.schedule(after(world_.now(), fault.delay->low),
+                    [this, index, names] { inject_on(index, names); });
   }
 }
 
@@ -93,7 +98,8 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
   const auto is_due = [&](std::size_t index) { return scenario_.faults[index].when == probe.name; };
   for (const std::size_t index : waiting_) {
     if (!is_due(index)) continue;
-    world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node, subject_id] {
+    world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node,
+                                                                              subject_id] {
       const FaultSpec& fault = scenario_.faults[index];
       if (fault.node != actor && fault.node != subject) return inject_on(index, targets_of(fault));
       const std::string name = fault.node == actor ? node : deployment_.server_with_id(subject_id);
@@ -102,7 +108,8 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
   }
   std::erase_if(waiting_, is_due);
   for (const std::size_t index : in_force_) {
-    if (scenario_.faults[index].release_when == probe.name) world_.schedule(world_.now(), [this, index] { end(index); });
+    if (scenario_.faults[index].release_when == probe.name)
+      world_.schedule(world_.now(), [this, index] { end(index); });
   }
 }
 
@@ -141,17 +148,21 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
     return !ceased_ && !name.empty() && (fault.request.empty() || name == fault.request);
   };
   const auto on_chosen = [this, index](sim::NodeId sender) {
-    world_.schedule(world_.now(), [this, index, sender] { inject_on(index, {world_.name_of(sender)}); });
+    world_.schedule(world_.now(),
+                    [this, index, sender] { inject_on(index, {world_.name_of(sender)}); });
   };
-  sim::HoldRule rule{{}, peers_of(fault, ""), is_chosen, fault.kind == FaultKind::hold_response, on_chosen};
+  sim::HoldRule rule{
+      {}, peers_of(fault, ""), is_chosen, fault.kind == FaultKind::hold_response, on_chosen};
   for (const std::string& name : names) rule.senders.push_back(id_of(name));
   active_[index].hold = world_.hold_next(std::move(rule));
 }
 
 std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
-  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};  // A fault without a target node is injected once, for all nodes.
+  // A fault without a target node is injected once, for all nodes.
+  if (!info_of(fault.kind).takes_node) return {topology_.servers.front()};
   if (const NodeSet* set = find_set(topology_, fault.node)) return set->nodes;
-  return find_role(topology_, fault.node) != nullptr ? deployment_.resolve(role_in(fault.node)) : NodeNames{fault.node};
+  return find_role(topology_, fault.node) != nullptr ? deployment_.resolve(role_in(fault.node))
+                                                     : NodeNames{fault.node};
 }
 
 void Nemesis::end(std::size_t index) {
@@ -159,7 +170,8 @@ void Nemesis::end(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
   for (const sim::NetworkPartition partition : active_[index].partitions) world_.heal(partition);
   active_[index].partitions.clear();
-  for (const auto& [name, backup] : std::exchange(active_[index].backups, {})) replace_directory(fault, name, backup);
+  for (const auto& [name, backup] : std::exchange(active_[index].backups, {}))
+    replace_directory(fault, name, backup);
   if (active_[index].hold) world_.release(*active_[index].hold);
   if (fault.kind == FaultKind::clog) {
     for (const std::string& name : active_[index].nodes) {
@@ -213,9 +225,12 @@ bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active&
   if (info_of(fault.kind).takes_peer && peers_of(fault, name).empty()) return false;
 
   switch (fault.kind) {
-    case FaultKind::partition: active.partitions.push_back(world_.partition({node}, peers_of(fault, name))); return true;
+    case FaultKind::partition:
+      active.partitions.push_back(world_.partition({node}, peers_of(fault, name)));
+      return true;
     case FaultKind::one_way_partition:
-      active.partitions.push_back(world_.partition({node}, peers_of(fault, name), sim::Direction::one_way));
+      active.partitions.push_back(
+          world_.partition({node}, peers_of(fault, name), sim::Direction::one_way));
       return true;
     case FaultKind::split:
     case FaultKind::bridge: split(fault, name, active); return true;
@@ -292,7 +307,8 @@ void Nemesis::apply_disk(sim::NodeId node, const std::string& name) {
   });
   // A failed directory operation leaves the disk read-only. The disk becomes writable when the
   // fault ends, as if the file system were remounted.
-  if (names_fail(world_.disk(node)) && !names_fail(disk) && !any_in_force(FaultKind::read_only, name)) {
+  if (names_fail(world_.disk(node)) && !names_fail(disk) &&
+      !any_in_force(FaultKind::read_only, name)) {
     world_.set_read_only(node, false);
   }
   world_.disk(node) = disk;
@@ -302,7 +318,8 @@ void Nemesis::apply_process(sim::NodeId node, const std::string& name) {
   Applied wanted;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
     if (!affected(active, name)) return;
-    if (fault.kind == FaultKind::slow_node) wanted.factor = std::max(wanted.factor, fault.factor->low);
+    if (fault.kind == FaultKind::slow_node)
+      wanted.factor = std::max(wanted.factor, fault.factor->low);
     if (fault.kind == FaultKind::clock_drift) wanted.ppm = fault.ppm->low;
   });
   wanted.paused = any_in_force(FaultKind::pause, name);
@@ -310,7 +327,8 @@ void Nemesis::apply_process(sim::NodeId node, const std::string& name) {
   wanted.read_only = any_in_force(FaultKind::read_only, name);
   Applied& is = applied_[name];
   if (wanted.paused != is.paused) wanted.paused ? world_.pause(node) : world_.resume(node);
-  if (wanted.frozen != is.frozen) wanted.frozen ? world_.freeze_clock(node) : world_.unfreeze_clock(node);
+  if (wanted.frozen != is.frozen)
+    wanted.frozen ? world_.freeze_clock(node) : world_.unfreeze_clock(node);
   if (wanted.read_only != is.read_only) world_.set_read_only(node, wanted.read_only);
   if (wanted.factor != is.factor) world_.slow(node, static_cast<std::uint32_t>(wanted.factor));
   if (wanted.ppm != is.ppm) world_.set_clock_drift(node, static_cast<std::int32_t>(wanted.ppm));
@@ -336,24 +354,29 @@ bool Nemesis::affected(const Active& active, const std::string& node) {
 
 bool Nemesis::any_in_force(FaultKind kind, const std::string& node) const {
   bool any = false;
-  for_each_in_force(
-      [&](const FaultSpec& fault, const Active& active) { any = any || (fault.kind == kind && affected(active, node)); });
+  for_each_in_force([&](const FaultSpec& fault, const Active& active) {
+    any = any || (fault.kind == kind && affected(active, node));
+  });
   return any;
 }
 
 bool Nemesis::is_peer(const FaultSpec& fault, const std::string& node) const {
   if (fault.peer.empty() || fault.peer == "servers") {
     const NodeSet* affected = find_set(topology_, fault.node);
-    if (affected != nullptr && affected->is_one_location && std::ranges::count(affected->nodes, node) > 0) return false;
+    if (affected != nullptr && affected->is_one_location &&
+        std::ranges::count(affected->nodes, node) > 0)
+      return false;
   }
   if (fault.peer.empty() || fault.peer == node) return true;
   const NodeSet* set = find_set(topology_, fault.peer);
   return set != nullptr && std::ranges::count(set->nodes, node) > 0;
 }
 
-bool Nemesis::concerns(const FaultSpec& fault, const Active& active, const std::string& from, const std::string& to) const {
+bool Nemesis::concerns(const FaultSpec& fault, const Active& active, const std::string& from,
+                       const std::string& to) const {
   if (!is_network(fault.kind)) return false;
-  return (affected(active, from) && is_peer(fault, to)) || (affected(active, to) && is_peer(fault, from));
+  return (affected(active, from) && is_peer(fault, to)) ||
+         (affected(active, to) && is_peer(fault, from));
 }
 
 std::vector<sim::NodeId> Nemesis::peers_of(const FaultSpec& fault, const std::string& name) const {
@@ -368,7 +391,8 @@ std::vector<Nemesis::InForce> Nemesis::in_force() const {
   std::vector<InForce> faults;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
     for (const std::string& node : active.nodes)
-      faults.push_back({fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});
+      faults.push_back(
+          {fault.kind, info_of(fault.kind).takes_node ? node : "all nodes", fault.peer});
   });
   return faults;
 }

@@ -25,7 +25,8 @@ class Nemesis {
   /// `nodes` holds all nodes of the topology, by name. `on_injection` may be null. Requires:
   /// `scenario` was sampled; all arguments outlive this object.
   Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
-          const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment, const OnInjection& on_injection);
+          const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment,
+          const OnInjection& on_injection);
 
   /// Schedules all faults, with times relative to `start`.
   void schedule(Time start);
@@ -87,7 +88,8 @@ class Nemesis {
   void hit_server(const FaultSpec& fault, const std::string& name);
   // operator_faults.cc
   bool begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active);
-  void replace_directory(const FaultSpec& fault, const std::string& name, const sim::DiskImage& image);
+  void replace_directory(const FaultSpec& fault, const std::string& name,
+                         const sim::DiskImage& image);
   void stop_for_operator(const FaultSpec& fault, const std::string& name);
 
   void end_process(const FaultSpec& fault, const std::string& name);
@@ -103,7 +105,8 @@ class Nemesis {
   }
   static bool affected(const Active& active, const std::string& node);
   bool any_in_force(FaultKind kind, const std::string& node) const;
-  bool concerns(const FaultSpec& fault, const Active& active, const std::string& from, const std::string& to) const;
+  bool concerns(const FaultSpec& fault, const Active& active, const std::string& from,
+                const std::string& to) const;
   bool is_peer(const FaultSpec& fault, const std::string& node) const;
   std::vector<sim::NodeId> peers_of(const FaultSpec& fault, const std::string& name) const;
   sim::NodeId id_of(const std::string& name) const { return nodes_.at(name); }

@@ -7,14 +7,16 @@
 
 namespace faultline::harness {
 
-bool Nemesis::begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active) {
+bool Nemesis::begin_operator_fault(const FaultSpec& fault, const std::string& name,
+                                   Active& active) {
   NodeNames others = topology_.servers;
   std::erase(others, name);
 
   switch (fault.kind) {
     case FaultKind::restore_backup: active.backups[name] = world_.back_up(id_of(name)); return true;
     case FaultKind::copy_directory: {
-      const auto source = std::ranges::find_if(others, [&](const std::string& other) { return is_peer(fault, other); });
+      const auto source = std::ranges::find_if(
+          others, [&](const std::string& other) { return is_peer(fault, other); });
       if (source != others.end()) replace_directory(fault, name, world_.back_up(id_of(*source)));
       return source != others.end();
     }
@@ -35,7 +37,8 @@ bool Nemesis::begin_operator_fault(const FaultSpec& fault, const std::string& na
   }
 }
 
-void Nemesis::replace_directory(const FaultSpec& fault, const std::string& name, const sim::DiskImage& image) {
+void Nemesis::replace_directory(const FaultSpec& fault, const std::string& name,
+                                const sim::DiskImage& image) {
   stop_for_operator(fault, name);
   world_.restore(id_of(name), image);
   deployment_.on_fault(fault, name);

@@ -16,7 +16,9 @@ void add_lists(Topology& topology, const FaultParameters& fault) {
     if (word->find(',') == std::string::npos || find_set(topology, *word) != nullptr) continue;
     NodeNames nodes;
     for (const std::string& name : names_in_list(*word)) {
-      const bool exists = std::ranges::count(topology.servers, name) + std::ranges::count(topology.clients, name) > 0;
+      const bool exists =
+          std::ranges::count(topology.servers, name) + std::ranges::count(topology.clients, name) >
+          0;
       if (exists && std::ranges::count(nodes, name) == 0) nodes.push_back(name);
     }
     topology.sets.push_back({*word, std::move(nodes), true, true});
@@ -51,12 +53,15 @@ const NodeSet* find_set(const Topology& topology, std::string_view word) {
   return found == topology.sets.end() ? nullptr : &*found;
 }
 
-std::string_view role_in(std::string_view word) { return word.starts_with("the ") ? word.substr(4) : word; }
+std::string_view role_in(std::string_view word) {
+  return word.starts_with("the ") ? word.substr(4) : word;
+}
 
 const NodeRole* find_role(const Topology& topology, std::string_view word) {
-  const auto found = std::ranges::find_if(topology.roles, [word = role_in(word)](const NodeRole& role) {
-    return role.word.ends_with(" of ") ? word.starts_with(role.word) : word == role.word;
-  });
+  const auto found =
+      std::ranges::find_if(topology.roles, [word = role_in(word)](const NodeRole& role) {
+        return role.word.ends_with(" of ") ? word.starts_with(role.word) : word == role.word;
+      });
   return found == topology.roles.end() ? nullptr : &*found;
 }
 

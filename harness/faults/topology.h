@@ -31,7 +31,9 @@ struct NodeSet {
 };
 
 struct NodeRole {
-  std::string word;  // The role's name, such as "primary". If it ends with " of ", as in "leader of ", another name follows.
+  /// The role's name, such as "primary". If it ends with " of ", as in "leader of ", another name
+  /// follows.
+  std::string word;
   NodeNames holders{};  // The nodes that can have the role. Empty means any server.
   /// If true, a fault waits until a node has the role. Otherwise a fault that finds no such node is
   /// skipped.

@@ -9,7 +9,8 @@ namespace {
 
 std::string verb_of(const FaultSpec& fault) {
   const std::string peer = peer_text(fault.peer);
-  const std::string request = fault.request.empty() ? "a request" : "its " + fault.request + " request";
+  const std::string request =
+      fault.request.empty() ? "a request" : "its " + fault.request + " request";
 
   switch (fault.kind) {
     case FaultKind::power_loss: return "lost power";
@@ -41,23 +42,31 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::reset: return "had its connections with " + peer + " reset";
     case FaultKind::half_open: return "had its connections with " + peer + " silently dropped";
     case FaultKind::refuse: return "had connections with " + peer + " refused";
-    case FaultKind::slow_network: return "had its traffic with " + peer + " delayed by " + in_seconds(fault.latency->low);
+    case FaultKind::slow_network:
+      return "had its traffic with " + peer + " delayed by " + in_seconds(fault.latency->low);
     case FaultKind::clock_step: return "had its wall clock moved by " + in_seconds(fault.by->low);
-    case FaultKind::clock_drift: return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
+    case FaultKind::clock_drift:
+      return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
     case FaultKind::clock_freeze: return "had a frozen clock";
     case FaultKind::start_empty: return "was started on an empty directory";
     case FaultKind::reformat: return "was emptied and formatted again";
     case FaultKind::restore_backup: return "was backed up, and later restored from that backup";
     case FaultKind::copy_directory: return "got a copy of another server's directory";
-    case FaultKind::found_anew: return "was cut off from a cluster that the others had created again";
+    case FaultKind::found_anew:
+      return "was cut off from a cluster that the others had created again";
     case FaultKind::force_recovery: return "was made the only voter by force";
     case FaultKind::lost_response: return "lost its connection instead of a response";
-    case FaultKind::late_response: return "had a response delayed by " + in_seconds(fault.latency->low);
-    case FaultKind::error_response: return "was given " + (fault.error.empty() ? "a retriable error" : fault.error);
-    case FaultKind::half_sent_request: return "had half of a request delayed by " + in_seconds(fault.latency->low);
-    case FaultKind::throttle: return "was given throttle times of " + in_seconds(fault.latency->low);
+    case FaultKind::late_response:
+      return "had a response delayed by " + in_seconds(fault.latency->low);
+    case FaultKind::error_response:
+      return "was given " + (fault.error.empty() ? "a retriable error" : fault.error);
+    case FaultKind::half_sent_request:
+      return "had half of a request delayed by " + in_seconds(fault.latency->low);
+    case FaultKind::throttle:
+      return "was given throttle times of " + in_seconds(fault.latency->low);
     case FaultKind::no_leader:
-      return "found a partition" + (fault.topic.empty() ? "" : " of " + fault.topic) + " without a leader";
+      return "found a partition" + (fault.topic.empty() ? "" : " of " + fault.topic) +
+             " without a leader";
     case FaultKind::missing_topic: return "found a topic missing from the metadata";
     case FaultKind::missing_partition: return "found a partition missing from the metadata";
     case FaultKind::unresolved_names: return "could not resolve the names of the servers";
@@ -101,7 +110,8 @@ std::string peer_text(const std::string& peer) {
 }
 
 std::string suffered(const FaultSpec& fault, Duration left) {
-  if (fault.lasts && fault.lasts->low > left) return verb_of(fault) + " for the last " + in_seconds(left) + " of the workload";
+  if (fault.lasts && fault.lasts->low > left)
+    return verb_of(fault) + " for the last " + in_seconds(left) + " of the workload";
   return verb_of(fault) + (fault.lasts ? " for " + in_seconds(fault.lasts->low) : "");
 }
 

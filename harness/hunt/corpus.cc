@@ -31,7 +31,9 @@ Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& profi
   folder_ = root / fmt::format("{:016x}", hash_text(text_without_mistakes(profile)));
   std::set<std::filesystem::path> files;
   std::error_code absent;
-  for (std::filesystem::directory_iterator it(folder_, absent), end; it != end; it.increment(absent)) files.insert(*it);
+  for (std::filesystem::directory_iterator it(folder_, absent), end; it != end;
+       it.increment(absent))
+    files.insert(*it);
   for (const std::filesystem::path& file : files) load(file, profile);
 }
 

@@ -9,7 +9,8 @@ namespace faultline::harness {
 RunOptions Coverage::listeners() {
   RunOptions options;
   options.on_tick = [this](const Run& run, const Deployment& deployment) {
-    for (const State state : deployment.abstract_states()) states_.try_emplace(state, run.world.now() - run.began());
+    for (const State state : deployment.abstract_states())
+      states_.try_emplace(state, run.world.now() - run.began());
   };
   options.on_probe = [this](Duration at, const Probe& probe, const std::string& node) {
     probes_.insert(probe.name);

@@ -1,6 +1,8 @@
-// What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
+// What a run has reached, as a set of abstract states (after Meng et al., "Greybox Fuzzing of
+// Distributed Systems", CCS 2023).
 //
-// The deployment says what its states are (Deployment::abstract_states()). Two probes in a row on one node are a state as well.
+// The deployment says what its states are (Deployment::abstract_states()). Two probes in a row on
+// one node are a state as well.
 #pragma once
 
 #include <cstdint>

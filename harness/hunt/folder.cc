@@ -22,7 +22,8 @@ namespace fs = std::filesystem;
 // A shard may come from another machine, so its links are not followed.
 Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
   std::error_code failure;
-  for (fs::recursive_directory_iterator at(from, failure), end; !failure && at != end; at.increment(failure)) {
+  for (fs::recursive_directory_iterator at(from, failure), end; !failure && at != end;
+       at.increment(failure)) {
     if (!is_regular_file(at->symlink_status(failure)) || is_list_of_outputs(at->path())) continue;
     const fs::path copy = to / at->path().lexically_relative(from);
     const std::string content = TRY(load_text(at->path(), SIZE_MAX));
@@ -36,55 +37,68 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
   }
 
   if (failure)
-    return Error(Errc::io_error, fmt::format("cannot copy {} to {}: {}", from.string(), to.string(), failure.message()));
+    return Error(Errc::io_error, fmt::format("cannot copy {} to {}: {}", from.string(), to.string(),
+                                             failure.message()));
   return {};
 }
 
-Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder, const Cause& cause) {
+Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder,
+                         const Cause& cause) {
   const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
   const reports::Summary summary = TRY(reports::summary_in(page));
-  const harness::ReadScenario read = harness::read_scenario(*profiles.front().system, summary.scenario, summary.name);
+  const harness::ReadScenario read =
+      harness::read_scenario(*profiles.front().system, summary.scenario, summary.name);
   if (!read.problems.empty() || !summary.seed) return false;
 
-  const auto is_its_profile = [&](const Scenario& profile) { return starts_same_programs(read.scenario, profile); };
+  const auto is_its_profile = [&](const Scenario& profile) {
+    return starts_same_programs(read.scenario, profile);
+  };
   if (std::ranges::none_of(profiles, is_its_profile)) return false;
-  return TRY(record_run(sample(read.scenario, *summary.seed).scenario, *summary.seed)).outcome.has(cause.rule);
+  return TRY(record_run(sample(read.scenario, *summary.seed).scenario, *summary.seed))
+      .outcome.has(cause.rule);
 }
 
 Result<Tally> load_tally(const fs::path& folder) {
   const std::string text = TRY(harness::load_text(folder / "hunt.json"));
   Result<Tally> tally = tally_from_json(text);
   if (tally) return tally;
-  return Error(Errc::malformed, fmt::format("{}/hunt.json was not written by a hunt: {}", folder.string(), tally.error().detail));
+  return Error(Errc::malformed, fmt::format("{}/hunt.json was not written by a hunt: {}",
+                                            folder.string(), tally.error().detail));
 }
 
 Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
   const Tally tally = TRY(load_tally(shard));
   sum.add_metrics(tally);
   for (const Cause& cause : tally.causes) {
-    if (sum.add(cause) && !cause.folder.empty()) TRY(copy_folder(shard / cause.folder, folder / cause.folder, false));
+    if (sum.add(cause) && !cause.folder.empty())
+      TRY(copy_folder(shard / cause.folder, folder / cause.folder, false));
   }
   std::error_code absent;
-  return !fs::exists(shard / "corpus", absent) ? Result<>() : copy_folder(shard / "corpus", folder / "corpus", true);
+  return !fs::exists(shard / "corpus", absent)
+             ? Result<>()
+             : copy_folder(shard / "corpus", folder / "corpus", true);
 }
 
 reports::Overview overview_of(const Tally& tally) {
   const std::size_t found = tally.causes.size();
   const bool is_vacuous = found == 0 && tally.runs == tally.vacuous;
   const std::string_view without_findings = is_vacuous ? "tested nothing" : "valid";
-  reports::Overview overview{.name = "hunt",
-                             .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.impact),
-                             .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
-                             .failed = found > 0 || is_vacuous,
-                             .warns = tally.impact.any(),
-                             .conditions = {tally.conditions.begin(), tally.conditions.end()},
-                             .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
-                             .statistics = tally.statistics};
+  reports::Overview overview{
+      .name = "hunt",
+      .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.impact),
+      .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
+      .failed = found > 0 || is_vacuous,
+      .warns = tally.impact.any(),
+      .conditions = {tally.conditions.begin(), tally.conditions.end()},
+      .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
+      .statistics = tally.statistics};
   if (tally.impact.any()) overview.facts.emplace_back("lost", tally.headline());
   overview.facts.emplace_back("runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds));
   overview.facts.emplace_back("states of the system", std::to_string(tally.states.size()));
-  overview.facts.emplace_back("code never reached", reports::list_row("", tally.never_reached()).text);
-  for (const Cause& cause : tally.causes) overview.causes.push_back({cause.folder, cause.all_symptoms, cause.failures});
+  overview.facts.emplace_back("code never reached",
+                              reports::list_row("", tally.never_reached()).text);
+  for (const Cause& cause : tally.causes)
+    overview.causes.push_back({cause.folder, cause.all_symptoms, cause.failures});
   return overview;
 }
 
@@ -92,33 +106,40 @@ reports::Overview overview_of(const Tally& tally) {
 
 Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> profiles) {
   std::uint64_t hash = 0;
-  for (const harness::Scenario& profile : profiles) hash = hash_text(harness::write_scenario(profile), hash);
+  for (const harness::Scenario& profile : profiles)
+    hash = hash_text(harness::write_scenario(profile), hash);
   Tally tally;
   tally.profiles = fmt::format("{:016x}", hash);
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
   for (const Cause& cause : last->causes) {
-    if (const Result<bool> again = fails_again(profiles, folder, cause); again && *again) tally.causes.push_back(cause);
+    if (const Result<bool> again = fails_again(profiles, folder, cause); again && *again)
+      tally.causes.push_back(cause);
   }
   return tally;
 }
 
-Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause, const Attempt& failure,
-                      harness::InvestigateOptions why) {
-  cause.folder = fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
+Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause,
+                      const Attempt& failure, harness::InvestigateOptions why) {
+  cause.folder =
+      fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
   if (cause.rule == endless_run) {
-    return harness::save_output(artifact + "/scenario.toml",
-                                fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
+    return harness::save_output(
+        artifact + "/scenario.toml",
+        fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
   }
-  const Failure found{.scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
+  const Failure found{
+      .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // Save the original failure first, because the hunt may be killed during shrinking.
   TRY(investigate(found, {.out = artifact, .must_fail = false}));
   why.shrinking = InvestigateOptions::Shrinking::within_budget;
   why.out = artifact;
   const Result<Failure> known = investigate(found, why);
-  if (!known && known.error() == Errc::not_found) cause.sentence += "; the same run did NOT fail a second time";
-  const bool is_unwritten = !known && (known.error() == Errc::io_error || known.error() == Errc::already_exists);
+  if (!known && known.error() == Errc::not_found)
+    cause.sentence += "; the same run did NOT fail a second time";
+  const bool is_unwritten =
+      !known && (known.error() == Errc::io_error || known.error() == Errc::already_exists);
   return is_unwritten ? Result<>(known.error()) : Result<>();
 }
 
@@ -134,7 +155,8 @@ Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder)
   std::set<fs::path> named{fs::weakly_canonical(folder, ignored)};
   for (const std::string& shard : shards) {
     if (!named.insert(fs::weakly_canonical(shard, ignored)).second)
-      return Error(Errc::invalid_argument, shard + " is named twice, or is the folder of the result");
+      return Error(Errc::invalid_argument,
+                   shard + " is named twice, or is the folder of the result");
   }
   Tally sum;
   for (const std::string& shard : shards) TRY(add_shard(sum, shard, folder));

@@ -18,10 +18,12 @@ constexpr std::uint64_t runs_per_job = 16;
 constexpr std::uint64_t futures_per_job = 2;
 // A smaller corpus has only states that any run reaches.
 constexpr std::size_t mature_corpus_size = 16;
-constexpr std::uint64_t events_per_second = 5'000;  // A rough estimate of a run's events per simulated second.
+// A rough estimate of a run's events per simulated second.
+constexpr std::uint64_t events_per_second = 5'000;
 
-constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
-                             Strategy::novelty, Strategy::novelty, Strategy::novelty, Strategy::random};
+constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
+                             Strategy::swarm,   Strategy::novelty, Strategy::novelty,
+                             Strategy::novelty, Strategy::random};
 
 struct Profile {
   const harness::Scenario* scenario;
@@ -31,12 +33,16 @@ struct Profile {
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
 
-  /// The hunt estimates the number of events for a run that is still planned, or whose process has died.
-  std::uint64_t guess() const { return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s); }
+  /// The hunt estimates the number of events for a run that is still planned, or whose process has
+  /// died.
+  std::uint64_t guess() const {
+    return events_per_second * static_cast<std::uint64_t>(1 + scenario->duration / 1s);
+  }
   /// Returns the work in events, because event counts are the same on every machine and seconds are
   /// not. A profile with timing guarantees has few distinct runs, so its work counts several times.
   std::uint64_t work() const {
-    const std::uint64_t weight = scenario->system->event_cost(*scenario) * (scenario->system->promises_timing(*scenario) ? 4 : 1);
+    const std::uint64_t weight = scenario->system->event_cost(*scenario) *
+                                 (scenario->system->promises_timing(*scenario) ? 4 : 1);
     return weight * planned * (finished == 0 ? guess() : events / finished);
   }
 };
@@ -44,22 +50,29 @@ struct Profile {
 class Hunt {
  public:
   explicit Hunt(const Options& options)
-      : options_(options), runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); }} {
+      : options_(options),
+        runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); }} {
     for (const harness::Scenario& profile : options.profiles) {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
-      tally_.states.insert(profiles_.back().corpus.states().begin(), profiles_.back().corpus.states().end());
-      for (const reports::Row& row : profile.system->conditions(profile)) tally_.add_condition(row.label, row.text);
-      for (const checkers::Rule& rule : profile.system->catalog().rules) tally_.own_rules.emplace(rule.anomaly);
+      tally_.states.insert(profiles_.back().corpus.states().begin(),
+                           profiles_.back().corpus.states().end());
+      for (const reports::Row& row : profile.system->conditions(profile))
+        tally_.add_condition(row.label, row.text);
+      for (const checkers::Rule& rule : profile.system->catalog().rules)
+        tally_.own_rules.emplace(rule.anomaly);
       for (const Probe* probe : profile.system->catalog().probes) {
         if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
       }
     }
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
-    random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(std::to_string(tally_.states.size()));
+    random_ = RandomSource(options.seed)
+                  .child(std::to_string(options.shard))
+                  .stream(std::to_string(tally_.states.size()));
   }
 
   Result<Tally> run() {
-    const bool forks = options_.strategy == Strategy::mixed || options_.strategy == Strategy::novelty;
+    const bool forks =
+        options_.strategy == Strategy::mixed || options_.strategy == Strategy::novelty;
     while (!is_over()) {
       TRY(run_round());
       if (forks && !is_over()) TRY(fork_at_rare_state());
@@ -72,19 +85,23 @@ class Hunt {
  private:
   Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
   double seconds() const { return std::chrono::duration<double>(elapsed()).count(); }
-  bool has_enough() const { return tally_.runs >= options_.runs_max || (options_.until_first && !tally_.causes.empty()); }
+  bool has_enough() const {
+    return tally_.runs >= options_.runs_max || (options_.until_first && !tally_.causes.empty());
+  }
   bool is_over() const { return has_enough() || elapsed() >= options_.budget || options_.stop(); }
   std::uint64_t round_size(std::uint64_t per_job) const {
     return std::min(per_job * runner_.jobs, options_.runs_max - tally_.runs);
   }
   Profile& next_profile() { return *std::ranges::min_element(profiles_, {}, &Profile::work); }
-  std::uint64_t next_seed() { return random_.next() >> 24; }  // A seed is short enough to type, and every JSON reader represents it exactly.
+  // A seed is short enough to type, and every JSON reader represents it exactly.
+  std::uint64_t next_seed() { return random_.next() >> 24; }
 
   Attempt plan(Profile& profile, Strategy strategy) {
     if (strategy == Strategy::random) return sample_random(*profile.scenario, next_seed());
     // Mutations keep the cluster and its settings, so the novelty strategy also needs fresh
     // samples.
-    if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size && random_.chance({2, 3})) {
+    if (strategy == Strategy::novelty && profile.corpus.size() >= mature_corpus_size &&
+        random_.chance({2, 3})) {
       const Corpus::Lead lead = profile.corpus.pick(random_);
       Attempt child = mutate(*profile.scenario, lead.attempt, lead.at, profile.probes, random_);
       if (child != lead.attempt) return child;
@@ -97,7 +114,9 @@ class Hunt {
     std::vector<std::pair<Profile*, Strategy>> origins;
     while (attempts.size() < round_size(runs_per_job)) {
       Profile& profile = next_profile();
-      const Strategy strategy = options_.strategy == Strategy::mixed ? mixture[random_.below(mixture.size())] : options_.strategy;
+      const Strategy strategy = options_.strategy == Strategy::mixed
+                                    ? mixture[random_.below(mixture.size())]
+                                    : options_.strategy;
       ++profile.planned;
       attempts.push_back(plan(profile, strategy));
       origins.emplace_back(&profile, strategy);
@@ -113,9 +132,11 @@ class Hunt {
     Profile& profile = next_profile();
     if (profile.corpus.size() < mature_corpus_size) return {};
     Corpus::Lead lead = profile.corpus.pick(random_);
-    std::erase_if(lead.attempt.scenario.branches, [&](const harness::Branch& later) { return later.at >= lead.at; });
+    std::erase_if(lead.attempt.scenario.branches,
+                  [&](const harness::Branch& later) { return later.at >= lead.at; });
     std::vector<harness::Branch> branches(round_size(futures_per_job));
-    for (harness::Branch& branch : branches) branch = {.at = lead.at, .seed = static_cast<std::int64_t>(next_seed())};
+    for (harness::Branch& branch : branches)
+      branch = {.at = lead.at, .seed = static_cast<std::int64_t>(next_seed())};
     profile.planned += branches.size();
     const HuntOutcomes outcomes = TRY(runner_.fork(lead.attempt, branches));
     for (std::size_t i = 0; i < branches.size() && !has_enough(); ++i) {
@@ -128,7 +149,8 @@ class Hunt {
     return {};
   }
 
-  Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
+  Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt,
+                const HuntOutcome& run) {
     ++tally_.runs;
     tally_.vacuous += run.vacuous ? 1 : 0;
     tally_.affected += run.impact.any() ? 1 : 0;
@@ -150,20 +172,22 @@ class Hunt {
     }
 
     // Mutations of a failing run would mostly find the same failure again.
-    return run.symptoms.empty() ? profile.corpus.offer(attempt, states) : take_failure(strategy, attempt, run);
+    return run.symptoms.empty() ? profile.corpus.offer(attempt, states)
+                                : take_failure(strategy, attempt, run);
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
-    const bool is_new = tally_.add({.symptoms = run.symptoms,
-                                    .rule = run.rule,
-                                    .sentence = run.sentence,
-                                    .profile = attempt.scenario.name,
-                                    .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
-                                    .first_run = tally_.runs,
-                                    .first_seconds = seconds(),
-                                    .failures = {{run.symptoms.front(), 1}},
-                                    .folder = {},
-                                    .impact = run.impact});
+    const bool is_new =
+        tally_.add({.symptoms = run.symptoms,
+                    .rule = run.rule,
+                    .sentence = run.sentence,
+                    .profile = attempt.scenario.name,
+                    .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
+                    .first_run = tally_.runs,
+                    .first_seconds = seconds(),
+                    .failures = {{run.symptoms.front(), 1}},
+                    .folder = {},
+                    .impact = run.impact});
     return is_new ? options_.on_cause(tally_.causes.back(), attempt) : Result<>();
   }
 

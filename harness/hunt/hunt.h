@@ -22,11 +22,13 @@ namespace faultline::harness {
 
 enum class Strategy : std::uint8_t { mixed, random, swarm, novelty };
 /// The names are in the order of the enum.
-inline constexpr std::array<std::string_view, 4> strategy_names{"mixed", "random", "swarm", "novelty"};
+inline constexpr std::array<std::string_view, 4> strategy_names{"mixed", "random", "swarm",
+                                                                "novelty"};
 
 struct Options {
   std::vector<harness::Scenario> profiles;  // Each profile gets about the same share of the work.
-  Tally inherited{};  // The causes that are already known. They are counted, but not reported again.
+  /// The causes that are already known. They are counted, but not reported again.
+  Tally inherited{};
   Strategy strategy = Strategy::mixed;
   Duration budget = 10min;  // Wall time, including the time spent in on_cause.
   std::uint64_t runs_max = UINT64_MAX;
@@ -37,7 +39,8 @@ struct Options {
   std::string corpus;  // The corpus folder. If this is empty, the corpus is kept only in memory.
   /// Called when a failure has a new cause. Changes to `cause` are kept in the tally. An error ends
   /// the hunt.
-  std::function<Result<>(Cause& cause, const Attempt& failure)> on_cause = [](Cause&, const Attempt&) { return Result<>(); };
+  std::function<Result<>(Cause& cause, const Attempt& failure)> on_cause =
+      [](Cause&, const Attempt&) { return Result<>(); };
   /// The hunt calls this after each round, and stops if it returns an error.
   std::function<Result<>(const Tally& tally)> on_progress = [](const Tally&) { return Result<>(); };
   /// Called several times a second. Returns whether to end the hunt now.

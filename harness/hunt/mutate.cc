@@ -18,7 +18,8 @@ constexpr std::int64_t mutation_steps_max = 4;
 
 class Mutation {
  public:
-  Mutation(const harness::Scenario& profile, harness::Scenario parent, Duration near, RandomStream& random)
+  Mutation(const harness::Scenario& profile, harness::Scenario parent, Duration near,
+           RandomStream& random)
       : profile_(profile), near_(near), random_(random), child_(std::move(parent)) {
     harness::Scenario other = child_;
     other.faults = profile.faults;
@@ -43,10 +44,16 @@ class Mutation {
   const harness::Scenario& child() const { return child_; }
 
  private:
-  harness::FaultSpec any_of(const std::vector<harness::FaultSpec>& faults) { return faults[random_.below(faults.size())]; }
+  harness::FaultSpec any_of(const std::vector<harness::FaultSpec>& faults) {
+    return faults[random_.below(faults.size())];
+  }
 
-  static std::string family_of(const harness::FaultSpec& fault) { return fault.id.substr(0, fault.id.rfind('-')); }
-  bool is_of_family(const harness::FaultSpec& fault) const { return profile_.chaos.families.contains(family_of(fault)); }
+  static std::string family_of(const harness::FaultSpec& fault) {
+    return fault.id.substr(0, fault.id.rfind('-'));
+  }
+  bool is_of_family(const harness::FaultSpec& fault) const {
+    return profile_.chaos.families.contains(family_of(fault));
+  }
 
   void sample_again(const harness::FaultSpec& donor) {
     const auto own = std::ranges::find(child_.faults, donor.id, &harness::FaultSpec::id);
@@ -77,7 +84,8 @@ class Mutation {
   void add(harness::FaultSpec fault) {
     const Duration last = profile_.chaos.until.value_or(child_.duration) - 1ns;
     const Duration distance = up_to(1s);
-    const Duration at = std::clamp(fault.when.empty() ? near_ + distance : near_ - distance, profile_.chaos.from, last);
+    const Duration at = std::clamp(fault.when.empty() ? near_ + distance : near_ - distance,
+                                   profile_.chaos.from, last);
     fault.at = {at, at};
     fault.id = family_of(fault) + "-" + std::to_string(random_.next() >> 24);
     child_.faults.push_back(std::move(fault));
@@ -100,10 +108,11 @@ class Mutation {
 
 }  // namespace
 
-Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,
-               RandomStream& random) {
+Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near,
+               std::span<const std::string> probes, RandomStream& random) {
   Mutation mutation(profile, parent.scenario, near, random);
-  for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left) mutation.step(probes);
+  for (std::int64_t left = random.between(1, mutation_steps_max); left > 0; --left)
+    mutation.step(probes);
   return {harness::sample(mutation.child(), parent.seed).scenario, parent.seed};
 }
 

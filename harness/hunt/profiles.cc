@@ -14,13 +14,17 @@ std::vector<Scenario> built_in_profiles(const System& system) {
   std::vector<Scenario> profiles;
   for (const ScenarioFile& file : system.catalog().scenarios) {
     if (file.path != "random.toml" && !file.path.starts_with("hunt/")) continue;
-    ReadScenario read = read_scenario(system, file.text, std::filesystem::path(file.path).stem().string());
+    ReadScenario read =
+        read_scenario(system, file.text, std::filesystem::path(file.path).stem().string());
     ENSURE(read.problems.empty());
-    for (Scenario& variant : system.variants_of(read.scenario)) profiles.push_back(std::move(variant));
+    for (Scenario& variant : system.variants_of(read.scenario))
+      profiles.push_back(std::move(variant));
   }
   // The first profiles get the first runs. random.toml comes last, because its runs are the
   // longest.
-  std::ranges::sort(profiles, {}, [](const Scenario& profile) { return std::pair(profile.name == "random", profile.name); });
+  std::ranges::sort(profiles, {}, [](const Scenario& profile) {
+    return std::pair(profile.name == "random", profile.name);
+  });
   if (!profiles.empty()) return profiles;
   Scenario usual(system);
   usual.name = "usual-faults";
@@ -29,7 +33,8 @@ std::vector<Scenario> built_in_profiles(const System& system) {
 }
 
 bool has_faults(const Scenario& scenario) {
-  return !scenario.faults.empty() || (!scenario.chaos.families.empty() && scenario.chaos.intensity.numerator > 0);
+  return !scenario.faults.empty() ||
+         (!scenario.chaos.families.empty() && scenario.chaos.intensity.numerator > 0);
 }
 
 }  // namespace faultline::harness

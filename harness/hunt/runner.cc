@@ -18,12 +18,13 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous, impact, statistics, symptoms, rule,
-                                   sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, states, probes, events, simulated_ns, vacuous,
+                                   impact, statistics, symptoms, rule, sentence)
 
 namespace {
 
-// SIGVTALRM ends a process that computes for 20 s between two ticks. A fork does not inherit the timer.
+// SIGVTALRM ends a process that computes for 20 s between two ticks. A fork does not inherit the
+// timer.
 harness::RunOptions watched(Coverage& coverage) {
   static constexpr itimerval cpu_limit{.it_interval = {}, .it_value = {.tv_sec = 20, .tv_usec = 0}};
   harness::RunOptions options = coverage.listeners();
@@ -53,11 +54,13 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       outcome.rule = finding.anomaly;
       outcome.sentence = to_text(finding.sentence, result.history.names);
     }
-    const bool is_general =
-        finding.anomaly == checkers::anomaly::unexpected_error || finding.anomaly == checkers::anomaly::property_broken ||
-        finding.anomaly == checkers::anomaly::wrong_response || finding.anomaly == checkers::anomaly::never_happened;
+    const bool is_general = finding.anomaly == checkers::anomaly::unexpected_error ||
+                            finding.anomaly == checkers::anomaly::property_broken ||
+                            finding.anomaly == checkers::anomaly::wrong_response ||
+                            finding.anomaly == checkers::anomaly::never_happened;
     std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
-    if (std::ranges::count(outcome.symptoms, symptom) == 0) outcome.symptoms.push_back(std::move(symptom));
+    if (std::ranges::count(outcome.symptoms, symptom) == 0)
+      outcome.symptoms.push_back(std::move(symptom));
   }
 
   return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -82,8 +85,12 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
     outcome.sentence = "the process was " + how;
   };
 
-  const auto failed = [](const std::optional<HuntOutcome>& outcome) { return outcome && !outcome->symptoms.empty(); };
-  events.enough = [&] { return runner.stop() || (runner.until_failure && std::ranges::any_of(outcomes, failed)); };
+  const auto failed = [](const std::optional<HuntOutcome>& outcome) {
+    return outcome && !outcome->symptoms.empty();
+  };
+  events.enough = [&] {
+    return runner.stop() || (runner.until_failure && std::ranges::any_of(outcomes, failed));
+  };
 
   if (!start(events)) return Error(Errc::resource_exhausted, "no process could be started");
   return outcomes;
@@ -94,20 +101,25 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
 Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
   const auto work = [&](std::uint64_t index) {
     Coverage coverage;
-    return result_of(harness::run_scenario(attempts[index].scenario, attempts[index].seed, watched(coverage)), coverage);
+    return result_of(
+        harness::run_scenario(attempts[index].scenario, attempts[index].seed, watched(coverage)),
+        coverage);
   };
   return collect(*this, attempts.size(), [&](const harness::PoolEvents& events) {
     return harness::run_in_workers({0, attempts.size() - 1}, jobs, work, events);
   });
 }
 
-Result<HuntOutcomes> Runner::fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const {
+Result<HuntOutcomes> Runner::fork(const Attempt& trunk,
+                                  const std::vector<harness::Branch>& branches) const {
   Coverage coverage;
   harness::Branching branching;
   branching.branches = branches;
   branching.jobs = jobs;
   branching.options = watched(coverage);
-  branching.summarize = [&](std::size_t, const harness::RunResult& result) { return result_of(result, coverage); };
+  branching.summarize = [&](std::size_t, const harness::RunResult& result) {
+    return result_of(result, coverage);
+  };
   return collect(*this, branches.size(), [&](const harness::PoolEvents& events) {
     return harness::run_branches(trunk.scenario, trunk.seed, branching, events);
   });

@@ -43,7 +43,8 @@ struct Runner {
   /// Errors (run() and fork()): resource_exhausted: no process could be started.
   Result<HuntOutcomes> run(std::span<const Attempt> attempts) const;
   /// Runs `trunk` up to the branches, and forks.
-  Result<HuntOutcomes> fork(const Attempt& trunk, const std::vector<harness::Branch>& branches) const;
+  Result<HuntOutcomes> fork(const Attempt& trunk,
+                            const std::vector<harness::Branch>& branches) const;
 };
 
 }  // namespace faultline::harness

@@ -29,7 +29,8 @@ Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed) {
   std::erase(few.swarm, harness::SwarmGroup::chaos);
   auto& families = few.chaos.families;
   const std::int64_t kept = random.between(1, swarm_families_max);
-  while (std::ssize(families) > kept) families.erase(std::next(families.begin(), random.between(0, std::ssize(families) - 1)));
+  while (std::ssize(families) > kept)
+    families.erase(std::next(families.begin(), random.between(0, std::ssize(families) - 1)));
   // The chosen families together inject faults about as often as all families would.
   for (auto& [name, family] : families) {
     if (profile.system->promises_timing(profile)) break;

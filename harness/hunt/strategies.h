@@ -29,7 +29,7 @@ Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed);
 /// Returns `parent` with different faults around the time `near`. Some of the faults wait for one
 /// of `probes`. The seed is kept, so the run is the same up to the first change. Requires: `parent`
 /// comes from `profile`.
-Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near, std::span<const std::string> probes,
-               RandomStream& random);
+Attempt mutate(const harness::Scenario& profile, const Attempt& parent, Duration near,
+               std::span<const std::string> probes, RandomStream& random);
 
 }  // namespace faultline::harness

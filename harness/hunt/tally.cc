@@ -10,10 +10,11 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run, first_seconds, failures, folder,
-                                   impact, all_symptoms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, affected, impact, seconds, simulated_seconds, states,
-                                   probes, causes, statistics, conditions, own_rules)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run,
+                                   first_seconds, failures, folder, impact, all_symptoms)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, profiles, runs, forked, vacuous, affected, impact,
+                                   seconds, simulated_seconds, states, probes, causes, statistics,
+                                   conditions, own_rules)
 
 namespace {
 
@@ -34,10 +35,13 @@ void move_member(nlohmann::json& object, const char* from, const char* to) {
 
 }  // namespace
 
-bool Cause::explains(const Cause& other) const { return shows(*this, other.symptoms.front()) || shows(other, symptoms.front()); }
+bool Cause::explains(const Cause& other) const {
+  return shows(*this, other.symptoms.front()) || shows(other, symptoms.front());
+}
 
 bool Tally::add(const Cause& cause) {
-  const auto known = std::ranges::find_if(causes, [&](const Cause& one) { return one.explains(cause); });
+  const auto known =
+      std::ranges::find_if(causes, [&](const Cause& one) { return one.explains(cause); });
   if (known == causes.end()) {
     causes.push_back(cause);
     causes.back().all_symptoms.insert(cause.symptoms.begin(), cause.symptoms.end());
@@ -88,7 +92,8 @@ std::vector<std::string> Tally::never_reached() const {
 }
 
 std::string Tally::headline() const {
-  return impact.any() ? fmt::format("{}, in {} of {} runs", impact_text(impact), affected, runs) : "";
+  return impact.any() ? fmt::format("{}, in {} of {} runs", impact_text(impact), affected, runs)
+                      : "";
 }
 
 std::string tally_json(const Tally& tally) {

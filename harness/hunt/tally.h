@@ -1,4 +1,5 @@
-// The tally of a hunt: what it ran, reached and found. It is saved as hunt.json, and the tallies of shards add up.
+// The tally of a hunt: what it ran, reached and found. It is saved as hunt.json, and the tallies of
+// shards add up.
 #pragma once
 
 #include <cstdint>
@@ -30,9 +31,9 @@ struct Cause {
   std::uint64_t first_run = 0;  // The number of runs until the first failure.
   double first_seconds = 0;
   std::map<std::string, std::uint64_t> failures;  // The number of failures, by their first symptom.
-  std::string folder;                             // The report's folder inside the hunt's folder. Empty if there is no report.
-  checkers::Impact impact{};                          // The impact of the first failure.
-  std::set<std::string> all_symptoms{};           // The symptoms of all failures with this cause.
+  std::string folder;  // The report's folder inside the hunt's folder. Empty if there is no report.
+  checkers::Impact impact{};             // The impact of the first failure.
+  std::set<std::string> all_symptoms{};  // The symptoms of all failures with this cause.
 
   /// The same bug may break a different rule first in each run. Two causes count as one if a
   /// failure of either shows the symptom with which the other was found.
@@ -43,10 +44,10 @@ struct Tally {
   /// A hash of the hunt's profiles, including their settings and planted bugs.
   std::string profiles;
   std::uint64_t runs = 0;
-  std::uint64_t forked = 0;   // The runs that were branches of a running world.
-  std::uint64_t vacuous = 0;  // The runs that tested nothing.
-  std::uint64_t affected = 0;   // The runs that lost records, with or without a finding.
-  checkers::Impact impact;        // The total impact of all runs.
+  std::uint64_t forked = 0;    // The runs that were branches of a running world.
+  std::uint64_t vacuous = 0;   // The runs that tested nothing.
+  std::uint64_t affected = 0;  // The runs that lost records, with or without a finding.
+  checkers::Impact impact;     // The total impact of all runs.
   double seconds = 0;
   double simulated_seconds = 0;
   std::set<std::uint64_t> states;
@@ -54,8 +55,9 @@ struct Tally {
   std::map<std::string, std::uint64_t> probes;
   std::vector<Cause> causes;
   reports::Statistics statistics;
-  std::map<std::string, std::string> conditions;  // The profiles' System::conditions(), keyed by label.
-  std::set<std::string> own_rules;                // The rules that the system itself defines.
+  /// The profiles' System::conditions(), keyed by label.
+  std::map<std::string, std::string> conditions;
+  std::set<std::string> own_rules;  // The rules that the system itself defines.
 
   /// Returns: whether the cause is new. A new cause is appended to `causes`. If `cause` links
   /// several known causes, they are merged.

@@ -26,7 +26,8 @@ class PassedEnvironment {
 
  private:
   std::vector<std::string> assignments_;
-  std::vector<std::string> secrets_;  // The longest comes first, because it may contain another one.
+  /// The longest comes first, because it may contain another one.
+  std::vector<std::string> secrets_;
 };
 
 }  // namespace faultline::harness

@@ -30,7 +30,8 @@ Result<Program> preset_named(std::string_view name) {
 /// "localhost:8080" is named "localhost-8080".
 std::string name_of_peer(const Endpoint& address) {
   std::string name = in_lower_case(address.host == "localhost" ? to_string(address) : address.host);
-  std::ranges::replace_if(name, [](char letter) { return letter == '.' || letter == ':' || letter == '_'; }, '-');
+  std::ranges::replace_if(
+      name, [](char letter) { return letter == '.' || letter == ':' || letter == '_'; }, '-');
   return name;
 }
 
@@ -40,7 +41,9 @@ Result<Program> preset_for(std::string_view word) {
   std::optional<Url> url = parse_url(std::string(word));
   Program program = TRY(preset_named(url ? url->scheme : word));
   const bool is_peer = program.built_in == BuiltIn::http;
-  if (!url && is_peer) return Error(Errc::invalid_argument, "name the HTTP peer by its URL, such as http://payments:8080");
+  if (!url && is_peer)
+    return Error(Errc::invalid_argument,
+                 "name the HTTP peer by its URL, such as http://payments:8080");
   if (!url) return program;
 
   if (url->address.port == 0) url->address.port = static_cast<std::uint16_t>(program.ready.port);
@@ -48,7 +51,8 @@ Result<Program> preset_for(std::string_view word) {
   if (is_peer) program.name = name_of_peer(url->address);
 
   const std::string database = url->target.substr(1, url->target.find('?') - 1);
-  for (const auto& [name, value] : {std::pair("user", url->user), {"password", url->password}, {"database", database}}) {
+  for (const auto& [name, value] :
+       {std::pair("user", url->user), {"password", url->password}, {"database", database}}) {
     if (!value.empty() && program.parameters.contains(name)) program.parameters[name] = {value};
   }
   return program;
@@ -56,7 +60,8 @@ Result<Program> preset_for(std::string_view word) {
 
 Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file) {
   const ParsedToml parsed = parse_toml(text);
-  if (!parsed.problems.empty()) return Error(Errc::invalid_argument, to_string(parsed.problems.front(), file));
+  if (!parsed.problems.empty())
+    return Error(Errc::invalid_argument, to_string(parsed.problems.front(), file));
 
   std::vector<Program> programs;
   Fields fields;

@@ -7,10 +7,13 @@
 #include "base/shell_quote.h"
 #include "harness/programs/presets.h"
 
-faultline::harness::EnumNames<faultline::checkers::Guarantee> faultline::checkers::names_of(Guarantee) {
+faultline::harness::EnumNames<faultline::checkers::Guarantee> faultline::checkers::names_of(
+    Guarantee) {
   using enum Guarantee;
-  static constexpr auto names = std::to_array<std::pair<Guarantee, std::string_view>>(
-      {{at_least_once, "at-least-once"}, {exactly_once, "exactly-once"}, {last_value, "last-value"}});
+  static constexpr auto names =
+      std::to_array<std::pair<Guarantee, std::string_view>>({{at_least_once, "at-least-once"},
+                                                             {exactly_once, "exactly-once"},
+                                                             {last_value, "last-value"}});
   return names;
 }
 
@@ -18,8 +21,8 @@ namespace faultline::harness {
 
 EnumNames<Role> names_of(Role) {
   using enum Role;
-  static constexpr auto names =
-      std::to_array<std::pair<Role, std::string_view>>({{server, "server"}, {client, "client"}, {final, "final"}});
+  static constexpr auto names = std::to_array<std::pair<Role, std::string_view>>(
+      {{server, "server"}, {client, "client"}, {final, "final"}});
   return names;
 }
 
@@ -32,26 +35,30 @@ EnumNames<Protocol> names_of(Protocol) {
 
 EnumNames<BuiltIn> names_of(BuiltIn) {
   using enum BuiltIn;
-  static constexpr auto names = std::to_array<std::pair<BuiltIn, std::string_view>>(
-      {{none, "none"}, {http, "http"}, {schema_registry, "schema-registry"}, {zookeeper, "zookeeper"}});
+  static constexpr auto names =
+      std::to_array<std::pair<BuiltIn, std::string_view>>({{none, "none"},
+                                                           {http, "http"},
+                                                           {schema_registry, "schema-registry"},
+                                                           {zookeeper, "zookeeper"}});
   return names;
 }
 
 EnumNames<Suspect> names_of(Suspect) {
-  static constexpr auto names =
-      std::to_array<std::pair<Suspect, std::string_view>>({{Suspect::program, "program"}, {Suspect::broker, "broker"}});
+  static constexpr auto names = std::to_array<std::pair<Suspect, std::string_view>>(
+      {{Suspect::program, "program"}, {Suspect::broker, "broker"}});
   return names;
 }
 
 EnumNames<Warning> names_of(Warning) {
   using enum Warning;
-  static constexpr auto names = std::to_array<std::pair<Warning, std::string_view>>({{crash, "crash"},
-                                                                                     {rewind, "rewind"},
-                                                                                     {standstill, "standstill"},
-                                                                                     {hang, "hang"},
-                                                                                     {stopped_commits, "stopped-commits"},
-                                                                                     {failed_sends, "failed-sends"},
-                                                                                     {aborted_input, "aborted-input"}});
+  static constexpr auto names =
+      std::to_array<std::pair<Warning, std::string_view>>({{crash, "crash"},
+                                                           {rewind, "rewind"},
+                                                           {standstill, "standstill"},
+                                                           {hang, "hang"},
+                                                           {stopped_commits, "stopped-commits"},
+                                                           {failed_sends, "failed-sends"},
+                                                           {aborted_input, "aborted-input"}});
   return names;
 }
 
@@ -134,7 +141,8 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
     const NodeNames nodes = program.nodes();
     NodeNames& of_role = program.role() == Role::server ? topology.servers : topology.programs;
     of_role.insert(of_role.end(), nodes.begin(), nodes.end());
-    topology.sets.insert(topology.sets.end(), {{program.name, nodes}, {"all " + program.name, nodes, true}});
+    topology.sets.insert(topology.sets.end(),
+                         {{program.name, nodes}, {"all " + program.name, nodes, true}});
   }
   topology.clients = topology.programs;
 }
@@ -142,21 +150,24 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
 ExternalProgram external_program(const Program& program) {
   std::string text = external_program(static_cast<const ProgramSpec&>(program)).description;
   if (program.built_in != BuiltIn::none) text += "the built-in server " + program.name;
-  for (const auto& [variable, value] : program.exports) text += "\nwhich exports " + shell_quote(variable + "=" + value.text);
+  for (const auto& [variable, value] : program.exports)
+    text += "\nwhich exports " + shell_quote(variable + "=" + value.text);
   for (const std::string& script : {program.query, program.script}) {
     if (!script.empty()) text += "\nwith the client " + script;
   }
   for (const std::string& step : program.setup) text += "\nafter the set-up " + step;
 
   // Any channel but a topic may be a command.
-  for (const std::vector<std::string>* channels : {&program.reads, &program.writes, &program.dead_letter}) {
+  for (const std::vector<std::string>* channels :
+       {&program.reads, &program.writes, &program.dead_letter}) {
     for (const std::string& channel : *channels) {
       if (channel.find(':') != std::string::npos) text += "\nbeside " + channel;
     }
   }
   if (!program.input_template.empty()) text += "\nwith the input " + program.input_template;
   if (!program.input.empty())
-    text += "\nwith the input in " + shell_quote(program.input) + ", which a command or a server in `reads` would execute";
+    text += "\nwith the input in " + shell_quote(program.input) +
+            ", which a command or a server in `reads` would execute";
   return {text, !program.real_time};
 }
 
@@ -165,10 +176,14 @@ void check_names(std::span<const Program> programs, Problems& problems) {
   std::set<std::string> taken{"peers", "servers", "clients", "localhost", "sh"};
   for (std::size_t i = 0; i < programs.size(); ++i) {
     const std::string& name = programs[i].name;
-    const auto is_plain = [](unsigned char letter) { return std::isalnum(letter) != 0 || letter == '-' || letter == '_'; };
-    const bool is_host_name = !name.empty() && name.size() < length_max && std::ranges::all_of(name, is_plain);
+    const auto is_plain = [](unsigned char letter) {
+      return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
+    };
+    const bool is_host_name =
+        !name.empty() && name.size() < length_max && std::ranges::all_of(name, is_plain);
     if (!is_host_name || !taken.insert(name).second)
-      problems.add(item_path("program", i) + ".name", "the name is taken, or is not a host name of letters, digits and '-'");
+      problems.add(item_path("program", i) + ".name",
+                   "the name is taken, or is not a host name of letters, digits and '-'");
   }
 }
 

@@ -36,16 +36,25 @@ enum class Suspect : std::uint8_t { program, broker };
 EnumNames<Suspect> names_of(Suspect);
 
 /// A finding that breaks no guarantee. It fails a run only if `fail_on` names it.
-enum class Warning : std::uint8_t { crash, rewind, standstill, hang, stopped_commits, failed_sends, aborted_input };
+enum class Warning : std::uint8_t {
+  crash,
+  rewind,
+  standstill,
+  hang,
+  stopped_commits,
+  failed_sends,
+  aborted_input
+};
 EnumNames<Warning> names_of(Warning);
 
 /// These keys say what a program offers to the applications beside it.
 struct ServiceKeys {
   Protocol protocol = Protocol::tcp;
   BuiltIn built_in = BuiltIn::none;
-  std::vector<std::string> addresses;  // Each HOST:PORT leads to `ready.port`, or to the same port if there is none.
-  Named<ConfigText> exports;           // The other programs get these variables. The values are templates.
-  std::string query;                   // This shell script runs the query "$1", and prints a row on each line.
+  /// Each HOST:PORT leads to `ready.port`, or to the same port if there is none.
+  std::vector<std::string> addresses;
+  Named<ConfigText> exports;  // The other programs get these variables. The values are templates.
+  std::string query;  // This shell script runs the query "$1", and prints a row on each line.
   /// The query's first output line holds the column names, separated by tabs.
   bool query_header = false;
   std::string script;  // This shell script runs the SQL file "$1".
@@ -58,11 +67,11 @@ struct ServiceKeys {
 /// These keys say what an application gets, and what it promises.
 struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
-  std::vector<std::string> setup;             // These steps run once, and each run starts from their result.
+  std::vector<std::string> setup;  // These steps run once, and each run starts from their result.
   std::vector<std::string> broker_addresses;  // The brokers are also reachable at each HOST:PORT.
   bool tls = false;                           // The brokers and the HTTP peers also speak TLS.
-  std::string tls_ca;                         // The path at which the program finds the certificate of the TLS authority.
-  bool login = false;                         // The brokers accept the login in $FAULTLINE_LOGIN.
+  std::string tls_ca;  // The path at which the program finds the certificate of the TLS authority.
+  bool login = false;  // The brokers accept the login in $FAULTLINE_LOGIN.
 
   // The items of these three lists are channels (application/records/channel.h).
   std::vector<std::string> reads;
@@ -80,11 +89,12 @@ struct ApplicationKeys {
   std::string input_template;  // The generated records have this form.
   /// The number of records to generate for each item of `reads`.
   std::optional<std::int64_t> records;
-  /// The input arrives over this time. With 0s it is there before the program starts. By default it follows the program's timers
-  /// and the faults (application/records/input_schedule.h).
+  /// The input arrives over this time. With 0s it is there before the program starts. By default it
+  /// follows the program's timers and the faults (application/records/input_schedule.h).
   std::optional<Duration> input_time;
-  bool input_transactions = false;  // The input also has transactions that stay open for a while, and are then aborted.
-  bool input_gaps = false;          // Compaction has left gaps between the first input records.
+  /// The input also has transactions that stay open for a while, and are then aborted.
+  bool input_transactions = false;
+  bool input_gaps = false;  // Compaction has left gaps between the first input records.
 
   bool real_time = false;
   Suspect suspect = Suspect::program;
@@ -98,7 +108,9 @@ struct Program : ProgramSpec, ServiceKeys, ApplicationKeys {
   std::int64_t count = 1;
 
   /// By default, a program that reads or writes is a client, and any other program is a server.
-  Role role() const { return stated_role.value_or(reads.empty() && writes.empty() ? Role::server : Role::client); }
+  Role role() const {
+    return stated_role.value_or(reads.empty() && writes.empty() ? Role::server : Role::client);
+  }
   /// Returns: "NAME-0", "NAME-1" and so on.
   NodeNames nodes() const;
 

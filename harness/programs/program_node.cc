@@ -42,8 +42,9 @@ std::string damage_text(std::vector<std::string> damage) {
 // A server may rightly stop when its disk returns an error, damaged data or nothing at all.
 bool has_disk_failed(const sim::World& world, sim::NodeId node) {
   using enum sim::FaultKind;
-  constexpr std::array kinds{read_error, write_error,       sync_error,   metadata_error, no_space, lying_sync,
-                             lost_write, misdirected_write, latent_error, bit_rot,        wipe};
+  constexpr std::array kinds{read_error,   write_error, sync_error, metadata_error,
+                             no_space,     lying_sync,  lost_write, misdirected_write,
+                             latent_error, bit_rot,     wipe};
   return std::ranges::any_of(world.faults().events(), [&](const sim::FaultEvent& fault) {
     return fault.node == node && std::ranges::count(kinds, fault.kind) > 0;
   });
@@ -51,14 +52,17 @@ bool has_disk_failed(const sim::World& world, sim::NodeId node) {
 
 }  // namespace
 
-sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name, const NodeNames& hosts,
-                                             const TemplateNames& names) {
-  const auto filled = [&](const std::string& text) { return fill_template(text, program, name, names).value(); };
-  sim::process::MachineOptions options{.command = {.arguments = {}, .directory = program.directory},
-                                       .hosts = hosts,
-                                       .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
-                                       .has_disk = true,
-                                       .user = program.user};
+sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name,
+                                             const NodeNames& hosts, const TemplateNames& names) {
+  const auto filled = [&](const std::string& text) {
+    return fill_template(text, program, name, names).value();
+  };
+  sim::process::MachineOptions options{
+      .command = {.arguments = {}, .directory = program.directory},
+      .hosts = hosts,
+      .own_host = static_cast<std::size_t>(std::ranges::find(hosts, name) - hosts.begin()),
+      .has_disk = true,
+      .user = program.user};
 
   for (const std::string& word : program.command) options.command.arguments.push_back(filled(word));
   for (const auto& [variable, value] : program.environment)
@@ -68,14 +72,16 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
   return options;
 }
 
-ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options, ProgramHooks hooks)
+ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options,
+                         ProgramHooks hooks)
     : run_(run),
       program_(program),
       hooks_(std::move(hooks)),
       name_(options.hosts.at(options.own_host)),
       is_server_(std::ranges::count(run.topology.servers, name_) > 0),
       options_(std::move(options)) {
-  const sim::NodeOptions machine{.disk = run.world.options().disk, .start = is_server_ && hooks_.disk == nullptr};
+  const sim::NodeOptions machine{.disk = run.world.options().disk,
+                                 .start = is_server_ && hooks_.disk == nullptr};
   id_ = run.world.add_node(name_, {name_}, [this](Env& env) { keep_running(env); }, machine);
   if (hooks_.disk != nullptr) {
     run.world.restore(id_, *hooks_.disk);
@@ -104,7 +110,8 @@ bool ProgramNode::has_refused_root() const {
   static const RE2 refusal(R"((?i)\brun\b.* as (the )?"?root\b|"root" execution)");
   const auto says_so = [](const std::string& line) { return RE2::PartialMatch(line, refusal); };
   const bool has_failed_to_start = is_server_ && !was_ever_ready_ && !start_->terminated;
-  return has_failed_to_start && options_.user.empty() && std::ranges::any_of(start_->last_lines, says_so);
+  return has_failed_to_start && options_.user.empty() &&
+         std::ranges::any_of(start_->last_lines, says_so);
 }
 
 void ProgramNode::keep_running(Env& env) {
@@ -115,7 +122,8 @@ void ProgramNode::keep_running(Env& env) {
     if (!exit) return;
 
     if (has_refused_root()) {
-      run_.events.add("program.ended", "refuses to run as root, and is started as nobody", {}, Weight::detail);
+      run_.events.add("program.ended", "refuses to run as root, and is started as nobody", {},
+                      Weight::detail);
       options_.user = "nobody";
       make_machine();
       continue;
@@ -123,7 +131,8 @@ void ProgramNode::keep_running(Env& env) {
 
     on_exit(*exit);
     if (has_finished()) return;
-    if (start_->terminated) return run_.world.restart(id_, restart_after_stop_);  // The healing ends this delay.
+    // The healing ends this delay.
+    if (start_->terminated) return run_.world.restart(id_, restart_after_stop_);
     if (!sleep_until(env.clock.now() + restart.after(*start_->ended - start_->began))) return;
   }
 }
@@ -134,7 +143,8 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
     run_.events.add("program.started", is_first ? "started" : "was started again", hooks_.subjects,
                     is_first ? Weight::detail : Weight::notable);
   }
-  start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_).emplace_back(ProgramStart{name_, run_.world.now()});
+  start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_)
+                .emplace_back(ProgramStart{name_, run_.world.now()});
   state_ = State::starting;
   fatal_line_.clear();
 
@@ -153,7 +163,9 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
 }
 
 Result<sim::process::Exit> ProgramNode::run_process(Env& env) {
-  const sim::process::OnLine print = [&](sim::process::Output output, std::string_view line) { on_line(env, output, line); };
+  const sim::process::OnLine print = [&](sim::process::Output output, std::string_view line) {
+    on_line(env, output, line);
+  };
   if (!program_.init.empty() && run_.world.disk_used_bytes(id_) == 0) {
     const std::string script = fmt::format("{}/{}", sim::process::files_directory, init_file);
     const sim::process::Exit exit = TRY(machine_->exec(env, {{"sh", "-e", script}}, print));
@@ -164,20 +176,24 @@ Result<sim::process::Exit> ProgramNode::run_process(Env& env) {
   TaskGroup readiness(env.tasks);
   if (is_server_) readiness.spawn("readiness", [&] { await_readiness(env); });
 
-  const ProgramHooks::RunProcess run = [&](Env& of_process) { return machine_->run(of_process, print); };
+  const ProgramHooks::RunProcess run = [&](Env& of_process) {
+    return machine_->run(of_process, print);
+  };
   return hooks_.around_process ? hooks_.around_process(env, run) : run(env);
 }
 
 void ProgramNode::await_readiness(Env& env) {
   const Endpoint port{"localhost", static_cast<std::uint16_t>(program_.ready.port)};
-  while (awaits_line_ || (port.port != 0 && !env.network.connect(port, env.clock.now() + port_check_interval))) {
+  while (awaits_line_ ||
+         (port.port != 0 && !env.network.connect(port, env.clock.now() + port_check_interval))) {
     if (!sleep_until(env.clock.now() + port_check_interval)) return;
   }
   if (state_ != State::starting) return;
 
   state_ = State::ready;
   was_ever_ready_ = true;
-  run_.events.add("program.ready", "is ready", {}, start_count_ == 1 ? Weight::detail : Weight::notable);
+  run_.events.add("program.ready", "is ready", {},
+                  start_count_ == 1 ? Weight::detail : Weight::notable);
 }
 
 void ProgramNode::on_exit(const sim::process::Exit& exit) {
@@ -187,9 +203,11 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   last_end_ = how_it_ended(*start_);
   if (is_server_ && start_->has_crashed() && !start_->last_lines.empty())
-    last_end_ += fmt::format(" after \"{}\"", fatal_line_.empty() ? start_->last_lines.back() : fatal_line_);
+    last_end_ +=
+        fmt::format(" after \"{}\"", fatal_line_.empty() ? start_->last_lines.back() : fatal_line_);
   const bool is_routine = has_finished() && hooks_.subjects.empty();
-  run_.events.add("program.ended", last_end_, hooks_.subjects, is_routine ? Weight::detail : Weight::notable);
+  run_.events.add("program.ended", last_end_, hooks_.subjects,
+                  is_routine ? Weight::detail : Weight::notable);
   if (has_succeeded || start_->terminated) return;
 
   ++failures_;
@@ -197,9 +215,12 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
 
   // ServerPrograms reports a server that does not survive its first start.
-  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1 || has_disk_failed(run_.world, id_)) return;
-  run_.report({.anomaly = std::string(checkers::anomaly::server_exited),
-               .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason()});
+  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1 ||
+      has_disk_failed(run_.world, id_))
+    return;
+  run_.report(
+      {.anomaly = std::string(checkers::anomaly::server_exited),
+       .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason()});
 }
 
 void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view printed) {
@@ -209,7 +230,8 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
   if (awaits_line_ && RE2::PartialMatch(line, program_.ready.line)) awaits_line_ = false;
 
   const bool is_notable = hooks_.subjects.empty() && run_.events.has_listener() && is_warning(line);
-  log_.add(run_, line, start_->last_lines, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
+  log_.add(run_, line, start_->last_lines, hooks_.subjects,
+           is_notable ? Weight::routine : Weight::detail);
   if (is_server_ && is_fatal(line)) fatal_line_ = start_->last_lines.back();
 }
 
@@ -225,7 +247,9 @@ std::string ProgramNode::failure_reason() const {
   const sim::process::MachineNotes noticed = notes();
   if (!noticed.damage.empty()) text += ". " + damage_text(noticed.damage);
   if (!noticed.refused_calls.empty()) text += ". " + refused_calls_text(noticed.refused_calls);
-  return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text, fmt::join(shown->last_lines, "\n| ")) : text;
+  return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text,
+                                 fmt::join(shown->last_lines, "\n| "))
+                   : text;
 }
 
 void ProgramNode::stop(Duration restart_after) {

@@ -1,7 +1,8 @@
-// ProgramNode: a node of a run whose process is an unmodified program. It runs servers, clients and applications alike.
+// ProgramNode: a node of a run whose process is an unmodified program. It runs servers, clients and
+// applications alike.
 //
-// It acts as a service manager does (service_manager.h). It restarts a process that fails, and knows when a server is ready. A
-// client that exits with status 0 by itself has finished.
+// It acts as a service manager does (service_manager.h). It restarts a process that fails, and
+// knows when a server is ready. A client that exits with status 0 by itself has finished.
 #pragma once
 
 #include <deque>
@@ -16,10 +17,10 @@
 
 namespace faultline::harness {
 
-/// Fills in the templates for the node `name`, whose disk is the data directory. The program can resolve `hosts`, and `name` is
-/// one of them. Requires: check_program() has accepted `program`.
-sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name, const NodeNames& hosts,
-                                             const TemplateNames& names);
+/// Fills in the templates for the node `name`, whose disk is the data directory. The program can
+/// resolve `hosts`, and `name` is one of them. Requires: check_program() has accepted `program`.
+sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name,
+                                             const NodeNames& hosts, const TemplateNames& names);
 
 class ProgramNode;
 
@@ -28,11 +29,13 @@ struct ProgramHooks {
   using Machine = sim::process::Machine;
   using RunProcess = std::function<Result<sim::process::Exit>(Env& env)>;
 
-  std::function<Result<std::unique_ptr<Machine>>(sim::process::MachineOptions)> make_machine = Machine::supervised;
+  std::function<Result<std::unique_ptr<Machine>>(sim::process::MachineOptions)> make_machine =
+      Machine::supervised;
   /// Must call `run` once, and may give the process a different network.
   std::function<Result<sim::process::Exit>(Env& env, const RunProcess& run)> around_process{};
   /// Sees each line first. Returns: whether it consumed the line. A consumed line is not logged.
-  std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)> take_line{};
+  std::function<bool(const ProgramNode& node, sim::process::Output output, std::string_view line)>
+      take_line{};
   /// If this returns true, a client that has exited with status 0 is started again.
   std::function<bool()> has_work_left{};
   std::deque<ProgramStart>* starts = nullptr;  // Several nodes can add their starts to one list.
@@ -46,7 +49,8 @@ class ProgramNode {
  public:
   /// Adds the node to the run, under the machine's own host name. Requires: `program` outlives this
   /// object.
-  ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options, ProgramHooks hooks = {});
+  ProgramNode(Run& run, const ProgramSpec& program, sim::process::MachineOptions options,
+              ProgramHooks hooks = {});
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
 
@@ -55,7 +59,9 @@ class ProgramNode {
   sim::NodeId id() const { return id_; }
   /// Returns: nullptr if the machine cannot be created. error() then says why.
   sim::process::Machine* machine() const { return machine_.get(); }
-  sim::process::MachineNotes notes() const { return machine_ ? machine_->notes() : sim::process::MachineNotes(); }
+  sim::process::MachineNotes notes() const {
+    return machine_ ? machine_->notes() : sim::process::MachineNotes();
+  }
 
   std::uint64_t starts() const { return start_count_; }
   /// Returns how often the program has exited by itself. The exit of a finished client does not

@@ -11,8 +11,8 @@
 namespace faultline::harness {
 
 EnumNames<FileSystem> names_of(FileSystem) {
-  static constexpr auto names =
-      std::to_array<std::pair<FileSystem, std::string_view>>({{FileSystem::ext4, "ext4"}, {FileSystem::posix, "posix"}});
+  static constexpr auto names = std::to_array<std::pair<FileSystem, std::string_view>>(
+      {{FileSystem::ext4, "ext4"}, {FileSystem::posix, "posix"}});
   return names;
 }
 
@@ -33,10 +33,13 @@ Result<std::string> path_with(const Package& package) {
   const std::string path = inherited != nullptr ? inherited : "/usr/bin:/bin";
   if (package.executable.empty()) return "PATH=" + path;
 
-  const std::optional<std::string> directory = sim::process::directory_with(package.executable, package.directories);
+  const std::optional<std::string> directory =
+      sim::process::directory_with(package.executable, package.directories);
   if (directory) return "PATH=" + *directory + ":" + path;
-  return Error(Errc::not_found, "'" + package.executable + "' is not installed. On Debian: sudo apt install " + package.name +
-                                    ". A server from conda-forge is found while its environment is active");
+  return Error(Errc::not_found,
+               "'" + package.executable + "' is not installed. On Debian: sudo apt install " +
+                   package.name +
+                   ". A server from conda-forge is found while its environment is active");
 }
 
 void describe(Fields& fields, ProgramSpec& program) {
@@ -55,17 +58,21 @@ void describe(Fields& fields, ProgramSpec& program) {
 ExternalProgram external_program(const ProgramSpec& program) {
   std::string text;
   if (!program.directory.empty()) text += "cd " + shell_quote(program.directory) + " &&";
-  for (const auto& [variable, value] : program.environment) text += " " + shell_quote(variable) + "=" + shell_quote(value.text);
+  for (const auto& [variable, value] : program.environment)
+    text += " " + shell_quote(variable) + "=" + shell_quote(value.text);
   for (const std::string& word : program.command) text += " " + shell_quote(word);
-  for (const auto& [name, content] : program.files) text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
+  for (const auto& [name, content] : program.files)
+    text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
   if (!program.init.empty()) text += "\nafter the script:\n" + program.init;
-  for (const auto& [name, value] : program.parameters) text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
-  for (const std::string& directory : program.package.directories) text += "\nwith programs from " + shell_quote(directory);
+  for (const auto& [name, value] : program.parameters)
+    text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
+  for (const std::string& directory : program.package.directories)
+    text += "\nwith programs from " + shell_quote(directory);
   return {text.substr(text.starts_with(' ') ? 1 : 0)};
 }
 
-void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,
-                   Problems& problems) {
+void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,
+                   const std::string& path, Problems& problems) {
   const auto check_template = [&](const std::string& key, const std::string& text) {
     if (const Result<std::string> filled = fill_template(text, program, "node-0", names); !filled)
       problems.add(path + "." + key, filled.error().detail);
@@ -74,20 +81,27 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
   if (program.command.empty() || program.command.front().empty())
     problems.add(path + ".command", "expected a program and its arguments");
   if (program.directory.find("{{") != std::string::npos)
-    problems.add(path + ".directory", R"(templates are not expanded here; use command = ["sh", "-c", "cd {{data}} && exec ..."])");
+    problems.add(
+        path + ".directory",
+        R"(templates are not expanded here; use command = ["sh", "-c", "cd {{data}} && exec ..."])");
 
   check_template("init", program.init);
   for (const std::string& word : program.command) check_template("command", word);
-  for (const auto& [variable, value] : program.environment) check_template("environment." + quote_key(variable), value.text);
+  for (const auto& [variable, value] : program.environment)
+    check_template("environment." + quote_key(variable), value.text);
   for (const auto& [name, content] : program.files) {
     check_template("files." + quote_key(name), content.text);
     if (name.empty() || name.find('/') != std::string::npos)
-      problems.add(path + ".files." + quote_key(name), "expected the name of a file, without a directory");
+      problems.add(path + ".files." + quote_key(name),
+                   "expected the name of a file, without a directory");
   }
 
   if (is_server && program.ready.line.empty() && program.ready.port == 0)
-    problems.add(path + ".ready", "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
-  if (!is_server && program.ready != Readiness()) problems.add(path + ".ready", "only a server has this key");
+    problems.add(
+        path + ".ready",
+        "say how to tell that the server is ready: ready.port = 4222, or ready.line = \"started\"");
+  if (!is_server && program.ready != Readiness())
+    problems.add(path + ".ready", "only a server has this key");
   if (const RE2 pattern(program.ready.line, RE2::Quiet); !pattern.ok())
     problems.add(path + ".ready.line", "not a regular expression: " + pattern.error());
 }

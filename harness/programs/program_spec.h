@@ -37,13 +37,14 @@ struct Package {
   bool operator==(const Package&) const = default;
 };
 
-/// The command, `init`, the values of `environment` and the texts of `files` are templates (template.h).
+/// The command, `init`, the values of `environment` and the texts of `files` are templates
+/// (template.h).
 struct ProgramSpec {
   std::vector<std::string> command;
   std::string init;  // This shell script runs before the command if the disk is empty.
   Package package;
   Named<ConfigText> parameters;  // Values that the templates can refer to.
-  std::string directory;  // An empty string means the working directory.
+  std::string directory;         // An empty string means the working directory.
   /// The default is the real user, or `nobody` if a server refuses to run as root.
   std::string user;
   Named<ConfigText> environment;
@@ -65,12 +66,14 @@ ExternalProgram external_program(const ProgramSpec& program);
 
 /// The names that a program's templates can use in addition to their own node.
 struct TemplateNames {
-  std::map<std::string, NodeNames, std::less<>> lists;  // The node lists, which are "peers" and the nodes of other programs.
-  std::map<std::string, std::string, std::less<>> texts{};  // Additional values that a system defines.
+  /// The node lists, which are "peers" and the nodes of other programs.
+  std::map<std::string, NodeNames, std::less<>> lists;
+  /// Additional values that a system defines.
+  std::map<std::string, std::string, std::less<>> texts{};
 };
 
 /// Reports what is wrong with the table at `path`.
-void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names, const std::string& path,
-                   Problems& problems);
+void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,
+                   const std::string& path, Problems& problems);
 
 }  // namespace faultline::harness

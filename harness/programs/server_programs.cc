@@ -12,21 +12,27 @@ namespace faultline::harness {
 namespace {
 
 bool has_lost_power(const sim::World& world) {
-  return world.faults().count_of(sim::FaultKind::crash) + world.faults().count_of(sim::FaultKind::wipe) > 0;
+  return world.faults().count_of(sim::FaultKind::crash) +
+             world.faults().count_of(sim::FaultKind::wipe) >
+         0;
 }
 
 }  // namespace
 
 void ServerPrograms::add(const ProgramSpec& program, const TemplateNames& names) {
   for (const std::string& name : names.lists.at("peers"))
-    nodes_.emplace_back(run_, program, machine_options(program, name, hosts_of(run_.topology), names));
+    nodes_.emplace_back(run_, program,
+                        machine_options(program, name, hosts_of(run_.topology), names));
 }
 
 bool ServerPrograms::await_ready() {
   const bool is_first = !were_ready_;
-  const auto has_failed = [&](const ProgramNode& node) { return node.error() || (is_first && node.failures() > 0); };
+  const auto has_failed = [&](const ProgramNode& node) {
+    return node.error() || (is_first && node.failures() > 0);
+  };
   const auto is_decided = [&] {
-    return std::ranges::all_of(nodes_, &ProgramNode::is_ready) || std::ranges::any_of(nodes_, has_failed);
+    return std::ranges::all_of(nodes_, &ProgramNode::is_ready) ||
+           std::ranges::any_of(nodes_, has_failed);
   };
 
   Duration bound{};
@@ -45,7 +51,8 @@ bool ServerPrograms::await_ready() {
   } else if (is_late) {
     when = format_duration(bound) + " after its start and without any fault, ";
   }
-  run_.report({.anomaly = std::string(is_first ? checkers::anomaly::vacuous : checkers::anomaly::no_progress),
+  run_.report({.anomaly = std::string(is_first ? checkers::anomaly::vacuous
+                                               : checkers::anomaly::no_progress),
                .sentence = when + node->failure_reason(),
                .variant = "server-not-ready"});
   return false;
@@ -72,23 +79,29 @@ void ServerPrograms::check() {
   run_.result.metrics.push_back({"server_starts", "starts of servers", starts});
   run_.result.metrics.push_back({"server_failures", "servers that ended by themselves", failures});
   if (use.mapped_files > 0)
-    run_.result.metrics.push_back({"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
+    run_.result.metrics.push_back(
+        {"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
   for (const std::string& call : use.refused_calls)
-    run_.result.metrics.push_back({std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
+    run_.result.metrics.push_back(
+        {std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
   if (!were_ready_) return;
 
-  const auto report = [this](std::string_view anomaly, const std::string& sentence, std::string variant) {
-    run_.report({.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});
+  const auto report = [this](std::string_view anomaly, const std::string& sentence,
+                             std::string variant) {
+    run_.report(
+        {.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});
   };
   for (const ProgramNode& node : nodes_) {
     if (!node.error()) continue;
     const bool hangs = *node.error() == Errc::timed_out;
-    return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous, node.failure_reason(), "program-not-run");
+    return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous,
+                  node.failure_reason(), "program-not-run");
   }
 
   if (use.written_bytes == 0 && has_lost_power(run_.world)) {
     report(checkers::anomaly::vacuous,
-           "no server has written to {{data}}, except through a mapping, so a power loss could not affect its files",
+           "no server has written to {{data}}, except through a mapping, so a power loss could not "
+           "affect its files",
            "disk-unused");
   }
 }
@@ -114,7 +127,10 @@ reports::Row behaviour_row(const ProgramSpec& program) {
   std::string command = fmt::format("{}", fmt::join(program.command, " "));
   if (command.size() > shown_bytes || command.find('\n') != std::string::npos)
     command = command.substr(0, std::min(shown_bytes, command.find('\n'))) + " ...";
-  return {"behaviour", fmt::format("of the real program `{}`, on a disk like {}", command, name_of(program.file_system)), true};
+  return {"behaviour",
+          fmt::format("of the real program `{}`, on a disk like {}", command,
+                      name_of(program.file_system)),
+          true};
 }
 
 }  // namespace faultline::harness

@@ -19,30 +19,37 @@ constexpr TracePoint program_printed{"program.printed"};
 }  // namespace
 
 Duration RestartDelay::after(Duration lifetime) {
-  return std::exchange(next_, lifetime < restart_delay_max ? std::min(next_ * 2, restart_delay_max) : RestartDelay().next_);
+  return std::exchange(next_, lifetime < restart_delay_max ? std::min(next_ * 2, restart_delay_max)
+                                                           : RestartDelay().next_);
 }
 
 std::string how_it_ended(const sim::process::Exit& exit) {
-  if (exit.signal != 0) return fmt::format("died of signal {} ({})", exit.signal, ::strsignal(exit.signal));
+  if (exit.signal != 0)
+    return fmt::format("died of signal {} ({})", exit.signal, ::strsignal(exit.signal));
   return fmt::format("exited with status {}", exit.status);
 }
 
 std::string how_it_ended(const ProgramStart& start) {
   if (!start.exit) return "was killed";
-  return how_it_ended(*start.exit) + (start.terminated && start.exit->signal == 0 ? " after SIGTERM" : "");
+  return how_it_ended(*start.exit) +
+         (start.terminated && start.exit->signal == 0 ? " after SIGTERM" : "");
 }
 
 std::string refused_calls_text(const std::set<std::string>& calls) {
-  return fmt::format("Faultline has refused the system call{} {}", calls.size() == 1 ? "" : "s", fmt::join(calls, ", "));
+  return fmt::format("Faultline has refused the system call{} {}", calls.size() == 1 ? "" : "s",
+                     fmt::join(calls, ", "));
 }
 
-void hash_line(Env& env, std::string_view line) { env.trace.emit(program_printed, {{"line", line}}); }
+void hash_line(Env& env, std::string_view line) {
+  env.trace.emit(program_printed, {{"line", line}});
+}
 
-void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects,
-                     Weight weight) {
+void ProgramLog::add(Run& run, std::string_view line, std::deque<std::string>& last_lines,
+                     std::vector<Subject> subjects, Weight weight) {
   const std::string& shown = last_lines.emplace_back(line.substr(0, line_bytes_told_max));
   if (++lines_ <= lines_told_max)
-    run.events.add(std::string(printed_event), std::string(printed_prefix) + shown, std::move(subjects), weight);
+    run.events.add(std::string(printed_event), std::string(printed_prefix) + shown,
+                   std::move(subjects), weight);
   if (last_lines.size() > last_lines_kept) last_lines.pop_front();
 }
 

@@ -66,7 +66,8 @@ class ProgramLog {
  public:
   /// Records the line as an event of the node, unless there are too many lines. Also adds it to
   /// `last_lines`, which keeps twelve lines.
-  void add(Run& run, std::string_view line, std::deque<std::string>& last_lines, std::vector<Subject> subjects, Weight weight);
+  void add(Run& run, std::string_view line, std::deque<std::string>& last_lines,
+           std::vector<Subject> subjects, Weight weight);
 
  private:
   std::size_t lines_ = 0;

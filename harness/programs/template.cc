@@ -11,7 +11,8 @@ using TemplateTexts = std::map<std::string, std::string, std::less<>>;
 
 TemplateTexts texts_of_node(const std::string& node) {
   const int number = std::stoi(node.substr(node.rfind('-') + 1));
-  return {{"name", node}, {"number", std::to_string(number)}, {"number+1", std::to_string(number + 1)}};
+  return {
+      {"name", node}, {"number", std::to_string(number)}, {"number+1", std::to_string(number + 1)}};
 }
 
 std::string for_each_node(std::string_view text, const NodeNames& nodes) {
@@ -21,7 +22,8 @@ std::string for_each_node(std::string_view text, const NodeNames& nodes) {
     std::string one(text.substr(0, text.size() - (is_line ? 2 : 0)));
     for (const auto& [word, value] : texts_of_node(node)) {
       const std::string placeholder = "{" + word + "}";
-      for (std::size_t at = one.find(placeholder); at != std::string::npos; at = one.find(placeholder, at))
+      for (std::size_t at = one.find(placeholder); at != std::string::npos;
+           at = one.find(placeholder, at))
         one.replace(at, placeholder.size(), value);
     }
     if (!all.empty()) all += is_line ? "\n" : ",";
@@ -32,20 +34,22 @@ std::string for_each_node(std::string_view text, const NodeNames& nodes) {
 
 }  // namespace
 
-Result<std::string> fill_template(std::string_view text, const ProgramSpec& program, const std::string& node,
-                                  const TemplateNames& names) {
+Result<std::string> fill_template(std::string_view text, const ProgramSpec& program,
+                                  const std::string& node, const TemplateNames& names) {
   TemplateTexts texts = texts_of_node(node);
   texts.insert({{"data", sim::process::data_directory}, {"files", sim::process::files_directory}});
   texts.insert(names.texts.begin(), names.texts.end());
   for (const auto& [name, value] : program.parameters) texts.emplace(name, value.text);
 
   std::string filled;
-  for (std::size_t begin = text.find("{{"); begin != std::string_view::npos; begin = text.find("{{")) {
+  for (std::size_t begin = text.find("{{"); begin != std::string_view::npos;
+       begin = text.find("{{")) {
     while (text.substr(begin).starts_with("{{{")) ++begin;
     const std::size_t colon = text.find_first_of(":}", begin);
     const bool is_list = colon != std::string_view::npos && text[colon] == ':';
     std::size_t end = text.find("}}", begin);
-    if (end == std::string_view::npos) return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
+    if (end == std::string_view::npos)
+      return Error(Errc::invalid_argument, "'{{' is not closed by '}}'");
     if (is_list && text.substr(end).starts_with("}}}")) ++end;  // The list's text ends with {name}.
 
     const std::string_view word = text.substr(begin + 2, colon - begin - 2);
@@ -54,12 +58,13 @@ Result<std::string> fill_template(std::string_view text, const ProgramSpec& prog
       for (const auto& [name, value] : texts) known += fmt::format("{{{{{}}}}}, ", name);
       for (const auto& [name, nodes] : names.lists) known += fmt::format("{{{{{}:TEXT}}}}, ", name);
       known.resize(known.size() - 2);
-      return Error(Errc::invalid_argument,
-                   fmt::format("there is no {}; there are {}", text.substr(begin, end + 2 - begin), known));
+      return Error(Errc::invalid_argument, fmt::format("there is no {}; there are {}",
+                                                       text.substr(begin, end + 2 - begin), known));
     }
 
     filled += text.substr(0, begin);
-    filled += is_list ? for_each_node(text.substr(colon + 1, end - colon - 1), names.lists.find(word)->second)
+    filled += is_list ? for_each_node(text.substr(colon + 1, end - colon - 1),
+                                      names.lists.find(word)->second)
                       : texts.find(word)->second;
     text.remove_prefix(end + 2);
   }

@@ -2,7 +2,8 @@
 //
 //   {{name}}  {{number}}  {{number+1}}   the node "nats-2" has the number 2
 //   {{data}}  {{files}}                  its data directory, and the directory of its files
-//   {{peers:nats://{name}:6222}}         the text for each node of a list, joined by commas. A text that ends with "\n" is a line
+//   {{peers:nats://{name}:6222}}         the text for each node of a list, joined by commas. A text
+//                                        that ends with "\n" is a line
 #pragma once
 
 #include <string>
@@ -15,7 +16,7 @@ namespace faultline::harness {
 
 /// Requires: the name of each node ends with "-NUMBER". Errors: invalid_argument, with a list of
 /// the known placeholders.
-Result<std::string> fill_template(std::string_view text, const ProgramSpec& program, const std::string& node,
-                                  const TemplateNames& names);
+Result<std::string> fill_template(std::string_view text, const ProgramSpec& program,
+                                  const std::string& node, const TemplateNames& names);
 
 }  // namespace faultline::harness

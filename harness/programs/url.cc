@@ -7,10 +7,12 @@
 namespace faultline::harness {
 
 std::optional<Url> parse_url(const std::string& text) {
-  static const RE2 form(R"((?:jdbc:)?([a-z-]+)(?:\+\w+)?://(?:([^:@/]*)(?::([^@/]*))?@)?([\w.-]+)(?::(\d+))?([/?]\S*)?)");
+  static const RE2 form(
+      R"((?:jdbc:)?([a-z-]+)(?:\+\w+)?://(?:([^:@/]*)(?::([^@/]*))?@)?([\w.-]+)(?::(\d+))?([/?]\S*)?)");
   Url url;
   std::string port;
-  if (!RE2::FullMatch(text, form, &url.scheme, &url.user, &url.password, &url.address.host, &port, &url.target))
+  if (!RE2::FullMatch(text, form, &url.scheme, &url.user, &url.password, &url.address.host, &port,
+                      &url.target))
     return std::nullopt;
 
   if (port.empty() && url.scheme == "http") port = "80";

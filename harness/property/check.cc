@@ -22,10 +22,13 @@ using harness::Scenario;
 // The variant of a finding that is about the test and not about the system.
 constexpr std::string_view misuse = "misuse";
 
-constexpr checkers::Rule predicate_rule{harness::failure::predicate, checkers::Severity::safety, "property",
-                                        "the predicate of the test is true", "docs/testing/properties.md"};
+constexpr checkers::Rule predicate_rule{harness::failure::predicate, checkers::Severity::safety,
+                                        "property", "the predicate of the test is true",
+                                        "docs/testing/properties.md"};
 
-CheckResult cannot_check(const std::string& why) { return {.text = "the property cannot be checked: " + why}; }
+CheckResult cannot_check(const std::string& why) {
+  return {.text = "the property cannot be checked: " + why};
+}
 
 pid_t test_process = 0;  // The process in which the test framework runs.
 
@@ -33,7 +36,8 @@ pid_t test_process = 0;  // The process in which the test framework runs.
 // were the test.
 void leave_test_framework() {
   if (::getpid() == test_process) return;
-  for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGTERM}) std::signal(signal, SIG_DFL);
+  for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGTERM})
+    std::signal(signal, SIG_DFL);
   const bool silent = std::freopen("/dev/null", "w", stdout) != nullptr;
   ENSURE(silent);
 }
@@ -42,7 +46,8 @@ void leave_test_framework() {
 /// says whether the failure is a misuse.
 std::string complaint_about(const Scenario& scenario, std::uint64_t seed) {
   const harness::RunResult run = harness::run_scenario(scenario, seed);
-  const auto found = std::ranges::find(run.findings, harness::failure::predicate, &checkers::Finding::anomaly);
+  const auto found =
+      std::ranges::find(run.findings, harness::failure::predicate, &checkers::Finding::anomaly);
   if (found == run.findings.end()) return {};
   return (found->variant == misuse ? "m" : "p") + to_text(found->sentence, run.history.names);
 }
@@ -65,19 +70,23 @@ SeedSearch search(const Scenario& scenario, harness::SeedRange seeds, unsigned j
     }
   };
 
-  const auto done = [&] { return found.passed == (found.complaint.empty() ? seeds.size() : found.seed - seeds.first); };
+  const auto done = [&] {
+    return found.passed == (found.complaint.empty() ? seeds.size() : found.seed - seeds.first);
+  };
   const auto work = [&](std::uint64_t seed) { return complaint_about(scenario, seed); };
   const auto crashed = [&](std::uint64_t seed, const std::string& how) { take(seed, "p" + how); };
 
   if (jobs > 0) {
-    harness::run_in_workers(seeds, jobs, work,
-                            {.on_result = take, .on_crash = crashed, .on_tick = [] {}, .enough = done, .quiet = true});
+    harness::run_in_workers(
+        seeds, jobs, work,
+        {.on_result = take, .on_crash = crashed, .on_tick = [] {}, .enough = done, .quiet = true});
   }
   for (std::uint64_t seed = seeds.first; jobs == 0 && !done(); ++seed) take(seed, work(seed));
   return found;
 }
 
-Result<harness::Shrunk> shrink_in_time(const Scenario& scenario, std::uint64_t seed, const CheckOptions& options) {
+Result<harness::Shrunk> shrink_in_time(const Scenario& scenario, std::uint64_t seed,
+                                       const CheckOptions& options) {
   if (options.shrink_for <= Duration{}) return Error(Errc::cancelled, "shrink_for is 0");
   const auto deadline = std::chrono::steady_clock::now() + options.shrink_for;
   harness::ShrinkOptions shrinking;
@@ -86,17 +95,19 @@ Result<harness::Shrunk> shrink_in_time(const Scenario& scenario, std::uint64_t s
   return harness::shrink(scenario, seed, shrinking);
 }
 
-CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, const CheckOptions& options) {
-  CheckResult result{.text = fmt::format("the property fails with seed {}: {}\n", found.seed, found.complaint)};
+CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found,
+                             const CheckOptions& options) {
+  CheckResult result{
+      .text = fmt::format("the property fails with seed {}: {}\n", found.seed, found.complaint)};
   harness::Shrunk& small = result.counterexample.emplace();
   if (Result<harness::Shrunk> shrunk = shrink_in_time(scenario, found.seed, options)) {
     small = *std::move(shrunk);
     small.scenario.expect = {};  // The test itself states what it expects.
     small.scenario.tolerate = scenario.tolerate;
     result.complaint = search(small.scenario, {small.seed, small.seed}, 1).complaint;
-    result.text +=
-        fmt::format("shrunk from {} faults to {} in {} runs{}: {}\n", small.faults_before, small.scenario.faults.size(),
-                    small.runs, small.minimal ? "" : ", until time ran out", result.complaint);
+    result.text += fmt::format("shrunk from {} faults to {} in {} runs{}: {}\n",
+                               small.faults_before, small.scenario.faults.size(), small.runs,
+                               small.minimal ? "" : ", until time ran out", result.complaint);
     for (const std::string& need : small.needs) result.text += "  " + need + "\n";
   } else {
     small.scenario = harness::sample(scenario, found.seed).scenario;
@@ -105,17 +116,20 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found, 
     result.text += "not shrunk: " + shrunk.error().detail + "\n";
   }
 
-  result.text += fmt::format("to repeat it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}", small.seed,
-                             harness::write_scenario(small.scenario));
+  result.text +=
+      fmt::format("to repeat it, check this scenario with the seeds {{{0}, {0}}}:\n\n{1}",
+                  small.seed, harness::write_scenario(small.scenario));
   if (options.out.empty()) return result;
 
-  const Result<harness::Failure> reported = harness::investigate({.scenario = small.scenario,
-                                                                  .seed = small.seed,
-                                                                  .command = "give this scenario and seed to the test",
-                                                                  .needs = small.needs},
-                                                                 {.out = options.out});
+  const Result<harness::Failure> reported =
+      harness::investigate({.scenario = small.scenario,
+                            .seed = small.seed,
+                            .command = "give this scenario and seed to the test",
+                            .needs = small.needs},
+                           {.out = options.out});
   // Write this line as a comment, because the text ends with a scenario that the user will copy.
-  result.text += reported ? "# report: " + options.out + "/report.html\n" : "# no report: " + reported.error().detail + "\n";
+  result.text += reported ? "# report: " + options.out + "/report.html\n"
+                          : "# no report: " + reported.error().detail + "\n";
   return result;
 }
 
@@ -133,23 +147,30 @@ class PredicateSystem final : public harness::System {
     const Nodes& nodes = scenario.spec.as<Nodes>();
     if (nodes.servers.empty()) problems.add("system.servers", "expected at least one name");
     problems.nodes_are_unknown = nodes.servers.empty();
-    std::set<std::string_view> taken{"", "servers", "all servers", "clients", harness::actor, harness::subject};
+    std::set<std::string_view> taken{"",        "servers",      "all servers",
+                                     "clients", harness::actor, harness::subject};
     for (const auto* names : {&nodes.servers, &nodes.clients}) {
       for (const std::string& name : *names) {
         if (!taken.insert(name).second) problems.add("system", "the name '" + name + "' is taken");
       }
     }
   }
-  std::unique_ptr<harness::Deployment> deploy(harness::Run&) const override { return std::make_unique<CheckedByPredicate>(); }
+  std::unique_ptr<harness::Deployment> deploy(harness::Run&) const override {
+    return std::make_unique<CheckedByPredicate>();
+  }
   reports::Decoder decoder() const override { return decoder_; }
 
-  harness::RunResult run(const harness::SampledScenario& sampled, const harness::RunOptions& options) const override {
+  harness::RunResult run(const harness::SampledScenario& sampled,
+                         const harness::RunOptions& options) const override {
     Faults faults(sampled, options);
-    std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(world_options_of(sampled, options), faults); });
+    std::optional<checkers::Finding> finding =
+        finding_of([&] { return predicate_(world_options_of(sampled, options), faults); });
     if (faults.misuse().empty()) return std::move(faults).result(std::move(finding));
-    const std::string said = finding ? "; it said: " + to_text(finding->sentence, checkers::Names()) : "";
+    const std::string said =
+        finding ? "; it said: " + to_text(finding->sentence, checkers::Names()) : "";
     harness::RunResult result;
-    result.findings = {*finding_of([&] { return PredicateResult(std::string(misuse), faults.misuse() + said); })};
+    result.findings = {
+        *finding_of([&] { return PredicateResult(std::string(misuse), faults.misuse() + said); })};
     return result;
   }
 
@@ -173,7 +194,9 @@ class PredicateSystem final : public harness::System {
 
 }  // namespace
 
-std::ostream& operator<<(std::ostream& out, const CheckResult& result) { return out << result.text; }
+std::ostream& operator<<(std::ostream& out, const CheckResult& result) {
+  return out << result.text;
+}
 
 std::optional<checkers::Finding> finding_of(const std::function<PredicateResult()>& predicate) {
   leave_test_framework();
@@ -186,24 +209,28 @@ std::optional<checkers::Finding> finding_of(const std::function<PredicateResult(
     check_outcome = {"exception", "an exception, or an assertion of the test framework"};
   }
   if (check_outcome.complaint.empty()) return std::nullopt;
-  return checkers::Finding{
-      .anomaly = std::string(harness::failure::predicate), .sentence = check_outcome.complaint, .variant = check_outcome.variant};
+  return checkers::Finding{.anomaly = std::string(harness::failure::predicate),
+                           .sentence = check_outcome.complaint,
+                           .variant = check_outcome.variant};
 }
 
-CheckResult check_runs(const harness::System& checked, const harness::System& plain, const Given& given, harness::SeedRange seeds,
-                       const CheckOptions& options) {
+CheckResult check_runs(const harness::System& checked, const harness::System& plain,
+                       const Given& given, harness::SeedRange seeds, const CheckOptions& options) {
   checkers::register_rules({&predicate_rule, 1});
   test_process = ::getpid();
   const auto* stated = std::get_if<Scenario>(&given);
-  const std::string text = stated != nullptr ? harness::write_scenario(*stated) : std::string(std::get<std::string_view>(given));
+  const std::string text = stated != nullptr ? harness::write_scenario(*stated)
+                                             : std::string(std::get<std::string_view>(given));
   const auto [scenario, problems] = harness::read_scenario(checked, text, "property");
   std::string lines;
   for (const harness::Problem& problem : problems) lines += to_string(problem, "scenario") + "\n";
   if (!lines.empty()) return cannot_check(lines);
-  if (seeds.first > seeds.last || seeds.last == UINT64_MAX) return cannot_check("expected seeds as {first, last}");
+  if (seeds.first > seeds.last || seeds.last == UINT64_MAX)
+    return cannot_check("expected seeds as {first, last}");
 
   const SeedSearch found = search(scenario, seeds, options.jobs);
-  if (found.passed == seeds.size()) return {.holds = true, .text = fmt::format("the property holds for {} seeds", found.passed)};
+  if (found.passed == seeds.size())
+    return {.holds = true, .text = fmt::format("the property holds for {} seeds", found.passed)};
   if (found.complaint.empty()) return cannot_check("no process could be started");
   if (found.is_misuse) return cannot_check(found.complaint);
   CheckResult result = describe_failure(scenario, found, options);
@@ -211,9 +238,10 @@ CheckResult check_runs(const harness::System& checked, const harness::System& pl
   return result;
 }
 
-CheckResult check_property(const Given& given, harness::SeedRange seeds, const WorldPredicate& predicate,
-                           const CheckOptions& options) {
-  static const PredicateSystem plain([](const sim::Options&, Faults&) { return true; }, reports::decode_as_bytes);
+CheckResult check_property(const Given& given, harness::SeedRange seeds,
+                           const WorldPredicate& predicate, const CheckOptions& options) {
+  static const PredicateSystem plain([](const sim::Options&, Faults&) { return true; },
+                                     reports::decode_as_bytes);
   return check_runs(PredicateSystem(predicate, options.decoder), plain, given, seeds, options);
 }
 

@@ -12,7 +12,8 @@ namespace faultline::property {
 class Faults {
  public:
   /// Requires: both arguments outlive this object.
-  Faults(const harness::SampledScenario& sampled, const harness::RunOptions& options) : sampled_(sampled), options_(options) {}
+  Faults(const harness::SampledScenario& sampled, const harness::RunOptions& options)
+      : sampled_(sampled), options_(options) {}
 
   /// Runs `world` for the scenario's duration, while the faults hit the nodes that [system] names.
   /// Faults that are still active at the end continue as scheduled. Requires: called once; `world`
@@ -25,7 +26,8 @@ class Faults {
   const harness::Scenario& scenario() const { return sampled_.scenario; }
   /// Returns why no fault could be injected. The text is empty after a successful run().
   const std::string& misuse() const { return misuse_; }
-  /// The run up to the end of its faults, with what the predicate has found. Requires: misuse() is empty.
+  /// The run up to the end of its faults, with what the predicate has found. Requires: misuse() is
+  /// empty.
   harness::RunResult result(std::optional<checkers::Finding> finding) &&;
 
  private:

@@ -41,8 +41,9 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
 }
 
 // Writes the files that every artifact has.
-Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary, const reports::Diagram& diagram,
-                       std::span<const RunEvent> events, const std::string& timeline) {
+Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary,
+                       const reports::Diagram& diagram, std::span<const RunEvent> events,
+                       const std::string& timeline) {
   const std::string head = head_text(summary);
   TRY(save_output(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
   TRY(save_output(folder / "events.txt", head + events_text(events)));
@@ -52,7 +53,8 @@ Result<> write_reports(const std::filesystem::path& folder, const reports::Summa
   return save_output(folder / "report.html", page_html(summary, diagram));
 }
 
-Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure, const RunRecord& record) {
+Result<> run_and_write(const std::filesystem::path& folder, const Failure& failure,
+                       const RunRecord& record) {
   const SampledRun run = run_for_diagram(failure, record);
   const reports::Summary summary = summary_of(failure, run.result);
   const std::vector<RunEvent> events = readable_events(record);
@@ -62,20 +64,24 @@ Result<> run_and_write(const std::filesystem::path& folder, const Failure& failu
     return Result<>();
   }));
   if (!files.history.empty()) TRY(save_output(folder / "history.jsonl", files.history));
-  if (!files.picture.empty()) TRY(save_output(folder / "finding.dot", head_text(summary, "// ") + files.picture));
+  if (!files.picture.empty())
+    TRY(save_output(folder / "finding.dot", head_text(summary, "// ") + files.picture));
   return write_reports(folder, summary, run.diagram, events, files.timelines);
 }
 
-Result<> write_crash(const std::filesystem::path& folder, const Failure& failure, const RunRecord& record,
-                     const std::string& how) {
+Result<> write_crash(const std::filesystem::path& folder, const Failure& failure,
+                     const RunRecord& record, const std::string& how) {
   const std::vector<RunEvent> events = readable_events(record);
   const std::string timeline =
-      events_text(std::span(events).last(std::min(events.size(), last_events))) + "              > its process was " + how + "\n";
+      events_text(std::span(events).last(std::min(events.size(), last_events))) +
+      "              > its process was " + how + "\n";
   const reports::Diagram diagram = diagram_of_events(events);
   reports::Summary summary = summary_of_crash(failure, how, record.last_words);
   summary.details += "\nwhat happened before (all of it is in events.txt):\n" + timeline;
   std::vector<reports::Cause>& chain = summary.explanation.chain;
-  if (chain.empty()) chain.push_back({reports::Cause::Kind::violation, diagram.end.time_since_epoch(), "", "", summary.headline});
+  if (chain.empty())
+    chain.push_back({reports::Cause::Kind::violation, diagram.end.time_since_epoch(), "", "",
+                     summary.headline});
   if (!record.last_words.empty()) TRY(save_output(folder / "stderr.txt", record.last_words));
   return write_reports(folder, summary, diagram, events, timeline);
 }
@@ -83,19 +89,24 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
 }  // namespace
 
 Result<> prepare_artifact_folder(const std::string& folder) {
-  return prepare_folder(folder, {"scenario.toml", "events.txt", "timeline.txt", "report.txt", "report.json", "report.html",
-                                 "trace.txt", "history.jsonl", "finding.dot", "stderr.txt"});
+  return prepare_folder(folder,
+                        {"scenario.toml", "events.txt", "timeline.txt", "report.txt", "report.json",
+                         "report.html", "trace.txt", "history.jsonl", "finding.dot", "stderr.txt"});
 }
 
 Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
   const std::filesystem::path path(folder);
   TRY(prepare_artifact_folder(folder));
   Failure failure = asked;
-  if (failure.command.empty()) failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
-  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"}) remove_output(path / stale);
-  if (!record.outcome.crash.empty()) return write_crash(path, failure, record, record.outcome.crash);
+  if (failure.command.empty())
+    failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
+  for (const char* stale : {"trace.txt", "history.jsonl", "finding.dot", "stderr.txt"})
+    remove_output(path / stale);
+  if (!record.outcome.crash.empty())
+    return write_crash(path, failure, record, record.outcome.crash);
   Result<> outcome = in_own_process([&] { return run_and_write(path, failure, record); });
-  if (!outcome && outcome.error() == Errc::internal) outcome = write_crash(path, failure, record, outcome.error().detail);
+  if (!outcome && outcome.error() == Errc::internal)
+    outcome = write_crash(path, failure, record, outcome.error().detail);
   return outcome;
 }
 

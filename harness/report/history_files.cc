@@ -18,23 +18,28 @@ constexpr std::size_t max_timelines = 6;
 
 // A picture must fit on a screen, so it shows only the witness operations. The timeline shows the
 // surrounding operations.
-constexpr reports::SceneLimits picture_limits{.max_operations = 0, .max_faults = 8, .max_events = 12};
+constexpr reports::SceneLimits picture_limits{
+    .max_operations = 0, .max_faults = 8, .max_events = 12};
 
 std::vector<RunEvent> events_between(std::span<const RunEvent> events, Weight least, Weight most) {
   std::vector<RunEvent> chosen;
-  std::ranges::copy_if(events, std::back_inserter(chosen),
-                       [&](const RunEvent& one) { return one.weight >= least && one.weight <= most; });
+  std::ranges::copy_if(events, std::back_inserter(chosen), [&](const RunEvent& one) {
+    return one.weight >= least && one.weight <= most;
+  });
   return chosen;
 }
 
 // The most useful picture is of the first finding that has client operations as its witness.
 std::string picture_of(const RunResult& result, std::span<const RunEvent> events) {
-  const auto shown = std::ranges::find_if(result.findings, [](const checkers::Finding& one) { return !one.witness.empty(); });
-  return reports::spacetime_dot(result.history, shown == result.findings.end() ? result.findings.front() : *shown,
-                                events_between(events, Weight::notable, Weight::alarming), picture_limits);
+  const auto shown = std::ranges::find_if(
+      result.findings, [](const checkers::Finding& one) { return !one.witness.empty(); });
+  return reports::spacetime_dot(
+      result.history, shown == result.findings.end() ? result.findings.front() : *shown,
+      events_between(events, Weight::notable, Weight::alarming), picture_limits);
 }
 
-// A timeline has the lines that the servers would have logged. The other events say the same in other words.
+// A timeline has the lines that the servers would have logged. The other events say the same in
+// other words.
 std::string timelines_of(const RunResult& result, std::span<const RunEvent> events) {
   const std::vector<RunEvent> logged = events_between(events, Weight::detail, Weight::detail);
   std::string text;
@@ -50,11 +55,12 @@ std::string timelines_of(const RunResult& result, std::span<const RunEvent> even
 std::string witnesses_of(const RunResult& result) {
   std::string text;
   for (const checkers::Finding& finding : result.findings) {
-    text += fmt::format("{}: {}\n", finding.anomaly, to_text(finding.sentence, result.history.names));
+    text +=
+        fmt::format("{}: {}\n", finding.anomaly, to_text(finding.sentence, result.history.names));
     for (const std::uint32_t index : finding.witness) {
       const reports::Operation& operation = result.operations.at(index);
-      text += fmt::format("  {} to {}  {}: {}\n", checkers::seconds_text(operation.begin), checkers::seconds_text(operation.end),
-                          operation.lane, operation.text);
+      text += fmt::format("  {} to {}  {}: {}\n", checkers::seconds_text(operation.begin),
+                          checkers::seconds_text(operation.end), operation.lane, operation.text);
     }
   }
   return text;

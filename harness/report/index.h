@@ -15,7 +15,8 @@ namespace faultline::harness {
 /// Errors: io_error.
 Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder);
 
-/// Writes index.html into `folder`: its reports, and the overviews that were saved there. Errors: as reports_below().
+/// Writes index.html into `folder`: its reports, and the overviews that were saved there. Errors:
+/// as reports_below().
 Result<> write_index(const std::string& folder);
 
 /// Saves `overview` in `folder`, replacing any earlier overview with the same name. Errors:

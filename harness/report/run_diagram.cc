@@ -15,7 +15,9 @@ namespace {
 // faults.
 constexpr std::uint64_t events_recorded = 300'000;
 
-bool begins_audit(const RunEvent& event) { return event.role == RunEvent::Role::phase && event.kind == audit_phase; }
+bool begins_audit(const RunEvent& event) {
+  return event.role == RunEvent::Role::phase && event.kind == audit_phase;
+}
 
 // Computes the same result as reports::decisive_instants(), but needs no diagram.
 std::vector<Time> instants_of(const reports::Explanation& explanation, const RunRecord& record) {
@@ -43,18 +45,21 @@ bool waits_matter(const reports::Diagram& diagram, const checkers::Finding& find
   return checkers::rule_of(finding.anomaly).severity != checkers::Severity::safety;
 }
 
-// The audit and the end of the world kill all processes. The diagram ends before that, unless the finding was made then.
+// The audit and the end of the world kill all processes. The diagram ends before that, unless the
+// finding was made then.
 void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Time last_instant) {
   for (const RunEvent& event : events) {
     if (event.role != RunEvent::Role::phase) continue;
-    diagram.marks.push_back({.at = event.at, .kind = reports::Mark::Kind::phase, .text = event.text});
+    diagram.marks.push_back(
+        {.at = event.at, .kind = reports::Mark::Kind::phase, .text = event.text});
     if (begins_audit(event) && event.at >= last_instant) diagram.end = event.at;
   }
   const auto too_late = [&](const auto& item) { return item.at >= diagram.end; };
   std::erase_if(diagram.marks, too_late);
   std::erase_if(diagram.log.states, too_late);
   std::erase_if(diagram.log.leaders, too_late);
-  std::erase_if(diagram.messages, [&](const reports::Message& message) { return message.sent >= diagram.end; });
+  std::erase_if(diagram.messages,
+                [&](const reports::Message& message) { return message.sent >= diagram.end; });
 }
 
 }  // namespace
@@ -67,16 +72,21 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   const std::span<const Time> detailed = diagram.recorded_around;
   if (record.trace_events > events_recorded)
     diagram.message_reach =
-        record.simulated / static_cast<std::int64_t>(2 * detailed.size() * record.trace_events / events_recorded);
+        record.simulated /
+        static_cast<std::int64_t>(2 * detailed.size() * record.trace_events / events_recorded);
 
   std::optional<reports::Capture> capture;
   DiagramSources sources;
-  const auto keeps = [&](Time at) { return reports::distance_to(detailed, at, at) <= diagram.message_reach; };
+  const auto keeps = [&](Time at) {
+    return reports::distance_to(detailed, at, at) <= diagram.message_reach;
+  };
   RunOptions options{.keep_trace = true};
   options.on_built = [&](sim::World& world, const auto&) {
-    capture.emplace(world, reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
+    capture.emplace(world,
+                    reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
   };
-  sources = explainer_of(failure.scenario).add_diagram_sources(options, failure.scenario, record, failure.explanation);
+  sources = explainer_of(failure.scenario)
+                .add_diagram_sources(options, failure.scenario, record, failure.explanation);
   RunResult result = run_scenario(failure.scenario, failure.seed, options);
 
   reports::Diagram captured = capture.value().take();
@@ -84,14 +94,18 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   diagram.messages = std::move(captured.messages);
   diagram.marks = std::move(captured.marks);
   diagram.faults = result.fault_times;
-  for (const std::string& server : topology_of(result.sampled).servers) diagram.lanes.push_back({server, false});
+  for (const std::string& server : topology_of(result.sampled).servers)
+    diagram.lanes.push_back({server, false});
   const checkers::Finding finding = finding_to_report(failure, result);
-  set_operations(diagram, result.is_log ? reports::operations_of(result.history) : result.operations, finding.witness);
+  set_operations(diagram,
+                 result.is_log ? reports::operations_of(result.history) : result.operations,
+                 finding.witness);
   diagram.cycle = finding.cycle;
   if (sources.fill) sources.fill(diagram, result, finding);
   diagram.plots_waits = waits_matter(diagram, finding);
   for (const reports::Lane& lane : captured.lanes) {
-    if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0) diagram.lanes.push_back(lane);
+    if (std::ranges::count(diagram.lanes, lane.name, &reports::Lane::name) == 0)
+      diagram.lanes.push_back(lane);
   }
   add_phases(diagram, record.events, instants.back());
   return {std::move(result), std::move(diagram)};

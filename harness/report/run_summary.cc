@@ -20,18 +20,21 @@ namespace {
 
 // A replay must exit with the same status as the original run. So the replay's scenario expects the
 // observed findings only if the original run met its expectation.
-Expect expectation_from(const Expect& stated, const std::string& main, const std::vector<checkers::AnomalyCount>& counts) {
+Expect expectation_from(const Expect& stated, const std::string& main,
+                        const std::vector<checkers::AnomalyCount>& counts) {
   Expect shown;
   shown.finding = main;
   for (const checkers::AnomalyCount& count : counts) {
     if (!count.failure) continue;
     if (!stated.names(count.anomaly)) return {};
-    if (count.anomaly != main && std::ranges::count(shown.also, count.anomaly) == 0) shown.also.push_back(count.anomaly);
+    if (count.anomaly != main && std::ranges::count(shown.also, count.anomaly) == 0)
+      shown.also.push_back(count.anomaly);
   }
   return shown;
 }
 
-reports::Summary summary_of_setup(const Failure& failure, harness::Scenario sampled, harness::Expect expect) {
+reports::Summary summary_of_setup(const Failure& failure, harness::Scenario sampled,
+                                  harness::Expect expect) {
   sampled.expect = std::move(expect);
   reports::Summary summary{.name = sampled.name,
                            .explanation = failure.explanation,
@@ -41,10 +44,12 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
                            .origin = failure.origin,
                            .needs = failure.needs,
                            .command = failure.command};
-  for (const std::string& setting : failure.settings) summary.settings.push_back("--set " + setting);
+  for (const std::string& setting : failure.settings)
+    summary.settings.push_back("--set " + setting);
   for (const std::string& name : sampled.bugs) {
     const Bug& known = *sampled.system->catalog().find_bug(name);
-    summary.mistakes.push_back(fmt::format("{}: {} (right: {})", known.name, known.mistake, known.rule));
+    summary.mistakes.push_back(
+        fmt::format("{}: {} (right: {})", known.name, known.mistake, known.rule));
   }
   return summary;
 }
@@ -52,13 +57,16 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows;
   if (result.is_log) rows = reports::facts_in(reports::vacuity_text(result.log.vacuity));
-  for (const reports::Row& row : result.sampled.system->conditions(result.sampled)) rows.emplace_back(row.label, row.text);
+  for (const reports::Row& row : result.sampled.system->conditions(result.sampled))
+    rows.emplace_back(row.label, row.text);
   if (!result.metrics.empty()) rows.emplace_back("counted", metrics_text(result.metrics));
   std::vector<std::string> kinds;
-  for (const harness::FaultCount& fault : result.ordered) kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
+  for (const harness::FaultCount& fault : result.ordered)
+    kinds.push_back(fmt::format("{} {}", fault.count, fault.kind));
   if (!kinds.empty()) rows.emplace_back("injected", fmt::to_string(fmt::join(kinds, ", ")));
   rows.emplace_back("simulated",
-                    fmt::format("{} events in {:.1f} s", result.events, std::chrono::duration<double>(result.simulated).count()));
+                    fmt::format("{} events in {:.1f} s", result.events,
+                                std::chrono::duration<double>(result.simulated).count()));
   return rows;
 }
 
@@ -71,7 +79,9 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
     return losses.empty() ? checkers::Finding() : losses.front();
   }
   const auto rank = [&](const checkers::Finding& finding) {
-    if (finding.anomaly == (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule)) return 0;
+    if (finding.anomaly ==
+        (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule))
+      return 0;
     if (finding.anomaly == expect.finding) return 3;
     if (std::ranges::count(expect.also, finding.anomaly) > 0) return 4;
     return checkers::is_loss(finding.anomaly) ? 1 : 2;
@@ -81,7 +91,8 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
 
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {
   const checkers::Finding finding = finding_to_report(failure, result);
-  const Expect expect = expectation_from(failure.scenario.expect, finding.failure ? finding.anomaly : "", result.counts);
+  const Expect expect = expectation_from(failure.scenario.expect,
+                                         finding.failure ? finding.anomaly : "", result.counts);
   reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
   summary.verdict = to_string(result.outcome);
@@ -102,13 +113,16 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
   summary.covered = covered_by(result);
 
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
-  for (const checkers::Finding& each : result.findings) findings.push_back(reports::finding_json(each, result.log_history()));
+  for (const checkers::Finding& each : result.findings)
+    findings.push_back(reports::finding_json(each, result.log_history()));
   summary.findings = reports::json_text(findings);
   return summary;
 }
 
-reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words) {
-  reports::Summary summary = summary_of_setup(failure, harness::sample(failure.scenario, failure.seed).scenario, {});
+reports::Summary summary_of_crash(const Failure& failure, const std::string& how,
+                                  const std::string& words) {
+  reports::Summary summary =
+      summary_of_setup(failure, harness::sample(failure.scenario, failure.seed).scenario, {});
   summary.verdict = "crashed";
   summary.anomaly = harness::failure::crash;
   summary.headline = "The process of the run was " + how;

@@ -17,6 +17,7 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
 
 /// Summarises a run whose process died. `how` is a text such as "killed by signal 6". `words` is
 /// what the process wrote to stderr.
-reports::Summary summary_of_crash(const Failure& failure, const std::string& how, const std::string& words);
+reports::Summary summary_of_crash(const Failure& failure, const std::string& how,
+                                  const std::string& words);
 
 }  // namespace faultline::harness

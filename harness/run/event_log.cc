@@ -10,15 +10,19 @@ void EventLog::add(RunEvent event) const {
   listener_(std::move(event));
 }
 
-void EventLog::add(std::string kind, std::string text, std::vector<Subject> subjects, Weight weight) const {
+void EventLog::add(std::string kind, std::string text, std::vector<Subject> subjects,
+                   Weight weight) const {
   if (!listener_) return;
   const sim::NodeId node = world_->current_node();
-  add({std::move(kind), node == sim::no_node ? std::string() : world_->name_of(node), std::move(text), std::move(subjects),
-       weight});
+  add({std::move(kind), node == sim::no_node ? std::string() : world_->name_of(node),
+       std::move(text), std::move(subjects), weight});
 }
 
 void EventLog::add_phase(std::string_view kind, std::string text) const {
-  add({.kind = std::string(kind), .text = std::move(text), .weight = Weight::detail, .role = RunEvent::Role::phase});
+  add({.kind = std::string(kind),
+       .text = std::move(text),
+       .weight = Weight::detail,
+       .role = RunEvent::Role::phase});
 }
 
 }  // namespace faultline::harness

@@ -36,14 +36,16 @@ inline constexpr std::string_view audit_phase = "phase.audit";
 class EventLog {
  public:
   EventLog() = default;
-  EventLog(const sim::World& world, EventListener listener) : world_(&world), listener_(std::move(listener)) {}
+  EventLog(const sim::World& world, EventListener listener)
+      : world_(&world), listener_(std::move(listener)) {}
 
   /// Code on a hot path checks this before it builds the text of an event.
   bool has_listener() const { return static_cast<bool>(listener_); }
 
   /// Adds an event for the node whose code is running. `text` continues a sentence that begins with
   /// the node's name.
-  void add(std::string kind, std::string text, std::vector<Subject> subjects = {}, Weight weight = Weight::notable) const;
+  void add(std::string kind, std::string text, std::vector<Subject> subjects = {},
+           Weight weight = Weight::notable) const;
   /// Adds any other event. The log sets the event's time.
   void add(RunEvent event) const;
   void add_phase(std::string_view kind, std::string text) const;

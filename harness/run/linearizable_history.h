@@ -4,8 +4,9 @@
 //   const std::size_t operation = history.invoke({.kind = Kind::write, .value = 3});
 //   if (write(3)) history.ok(operation, {});
 //
-// An operation that gets neither ok() nor fail() is indefinite: it may take effect at any later time, or never. So a client that
-// times out, or is killed, has nothing to record. The models are in checkers/linearizability/models.h.
+// An operation that gets neither ok() nor fail() is indefinite: it may take effect at any later
+// time, or never. So a client that times out, or is killed, has nothing to record. The models are
+// in checkers/linearizability/models.h.
 #pragma once
 
 #include <algorithm>
@@ -21,7 +22,8 @@
 
 namespace faultline::harness {
 
-inline constexpr checkers::RuleSet linearizable_operations{"operations on objects", {checkers::anomaly::not_linearizable}};
+inline constexpr checkers::RuleSet linearizable_operations{"operations on objects",
+                                                           {checkers::anomaly::not_linearizable}};
 
 template <class Model>
 class LinearizableHistory {
@@ -29,9 +31,11 @@ class LinearizableHistory {
   using Input = typename Model::Input;
   using Output = typename Model::Output;
 
-  explicit LinearizableHistory(Run& run, Model model = {}) : run_(run), model_(std::move(model)), shown_(run.result.operations) {}
+  explicit LinearizableHistory(Run& run, Model model = {})
+      : run_(run), model_(std::move(model)), shown_(run.result.operations) {}
 
-  /// The client whose code is running begins an operation. Returns: its index among the operations of the run.
+  /// The client whose code is running begins an operation. Returns: its index among the operations
+  /// of the run.
   std::size_t invoke(Input input) {
     const sim::NodeId client = run_.world.current_node();
     const Time now = run_.since_begin(run_.world.now());
@@ -40,7 +44,10 @@ class LinearizableHistory {
                           .invoke_index = events_++,
                           .input = std::move(input),
                           .source = index};
-    shown_.push_back({.lane = run_.world.name_of(client), .begin = now, .end = now, .outcome = checkers::Outcome::indefinite});
+    shown_.push_back({.lane = run_.world.name_of(client),
+                      .begin = now,
+                      .end = now,
+                      .outcome = checkers::Outcome::indefinite});
     return index;
   }
 
@@ -68,13 +75,17 @@ class LinearizableHistory {
     }
 
     const linearizability::Result checked = linearizability::check(model_, possible);
-    const bool is_tolerated = std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
+    const bool is_tolerated =
+        std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
     checkers::Verdict verdict = to_verdict(checked, is_tolerated);
-    if (const std::optional<std::string> sentence = sentence_of(checked)) verdict.findings.at(0).sentence = *sentence;
+    if (const std::optional<std::string> sentence = sentence_of(checked))
+      verdict.findings.at(0).sentence = *sentence;
     run_.report(verdict);
 
     run_.count(linearizable_operations, possible.size());
-    if (succeeded == 0) run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "no operation succeeded"});
+    if (succeeded == 0)
+      run_.report({.anomaly = std::string(checkers::anomaly::vacuous),
+                   .sentence = "no operation succeeded"});
     add_metric({"operations", "operations", operations_.size()});
     add_metric({"operations_ok", "of them ok", succeeded});
   }
@@ -111,8 +122,9 @@ class LinearizableHistory {
 
   Run& run_;
   const Model model_;
-  std::map<std::size_t, Operation> operations_;  // The operations, keyed by their index in `shown_`.
-  std::vector<reports::Operation>& shown_;       // All operations of the run, as a page shows them.
+  /// The operations, keyed by their index in `shown_`.
+  std::map<std::size_t, Operation> operations_;
+  std::vector<reports::Operation>& shown_;  // All operations of the run, as a page shows them.
   std::uint32_t events_ = 0;
 };
 

@@ -8,13 +8,16 @@
 namespace faultline::harness {
 namespace {
 
-// An entry that succeeds in no time is a notification, such as the event of a watch. No client has waited for it.
+// An entry that succeeds in no time is a notification, such as the event of a watch. No client has
+// waited for it.
 bool is_request(const reports::Operation& operation, Time work_end) {
-  const bool is_notification = operation.outcome == checkers::Outcome::ok && operation.end == operation.begin;
+  const bool is_notification =
+      operation.outcome == checkers::Outcome::ok && operation.end == operation.begin;
   return !is_notification && operation.begin >= Time{} && operation.begin < work_end;
 }
 
-std::optional<Duration> outage_of(std::span<const reports::Operation> operations, bool writes, Time work_end) {
+std::optional<Duration> outage_of(std::span<const reports::Operation> operations, bool writes,
+                                  Time work_end) {
   enum class Step : std::uint8_t { request, failure, success };
   std::vector<std::pair<Time, Step>> steps;
   for (const reports::Operation& operation : operations) {

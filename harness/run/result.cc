@@ -8,7 +8,8 @@ namespace faultline::harness {
 
 std::string metrics_text(const std::vector<Metric>& metrics) {
   std::string text;
-  for (const Metric& metric : metrics) text += (text.empty() ? "" : ", ") + std::to_string(metric.count) + " " + metric.noun;
+  for (const Metric& metric : metrics)
+    text += (text.empty() ? "" : ", ") + std::to_string(metric.count) + " " + metric.noun;
   return text;
 }
 

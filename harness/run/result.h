@@ -27,7 +27,7 @@ struct FaultCount {
 /// A counter that a system keeps to show how much a run has tested. The counters of many seeds are
 /// added up.
 struct Metric {
-  std::string id;  // The metric's key in JSON, such as "broker_starts".
+  std::string id;    // The metric's key in JSON, such as "broker_starts".
   std::string noun;  // The text that follows the number, such as "starts of brokers".
   std::uint64_t count = 0;
 };
@@ -55,7 +55,7 @@ struct RunResult {
   std::vector<checkers::Finding> findings;
   /// A count for every anomaly that occurred, including tolerated ones.
   std::vector<checkers::AnomalyCount> counts;
-  Scenario sampled;  // The explicit scenario of this run.
+  Scenario sampled;                 // The explicit scenario of this run.
   std::vector<std::string> mask;    // Describes in words what was sampled for this seed.
   std::vector<FaultCount> ordered;  // The counts of the scenario's faults, by kind.
   /// The effects of those faults in the world, by the simulator's fault kinds.
@@ -79,7 +79,8 @@ struct RunResult {
   std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
-  std::optional<checkers::Service> service;  // If check() leaves this empty, the harness measures the service from `operations`.
+  /// If check() leaves this empty, the harness measures the service from `operations`.
+  std::optional<checkers::Service> service;
 
   /// Returns nullptr unless `is_log` is set.
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }

@@ -14,7 +14,8 @@ constexpr Duration tick_interval = 100ms;
 constexpr Duration wait_step = 20ms;
 // The fault that leads to a broken invariant has usually lasted some seconds.
 constexpr Duration invariant_background = 5s;
-constexpr std::size_t findings_spelled_out = 8;  // This many findings of each rule are reported in full. The others are only counted.
+// This many findings of each rule are reported in full. The others are only counted.
+constexpr std::size_t findings_spelled_out = 8;
 
 // A run enables half of the buggify sites, and each enabled site fires one time in twenty. That is
 // often enough to coincide with other rare events, and still lets the system make progress.
@@ -28,7 +29,8 @@ sim::Delay delay_of(const Range<Duration>& range) {
 
 std::vector<const Bug*> bugs_of(const Scenario& scenario) {
   std::vector<const Bug*> bugs;
-  for (const std::string& name : scenario.bugs) bugs.push_back(scenario.system->catalog().find_bug(name));
+  for (const std::string& name : scenario.bugs)
+    bugs.push_back(scenario.system->catalog().find_bug(name));
   return bugs;
 }
 
@@ -36,7 +38,9 @@ std::vector<const Bug*> bugs_of(const Scenario& scenario) {
 RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings) {
   using checkers::Severity;
   const auto any = [&](Severity severity) {
-    return std::ranges::any_of(findings, [&](const auto& one) { return checkers::rule_of(one.anomaly).severity == severity; });
+    return std::ranges::any_of(findings, [&](const auto& one) {
+      return checkers::rule_of(one.anomaly).severity == severity;
+    });
   };
   if (any(Severity::safety)) return RunResult::Outcome::safety;
   if (any(Severity::internal)) return RunResult::Outcome::internal;
@@ -93,7 +97,8 @@ Run::Run(sim::World& simulated, const SampledScenario& sampled, const RunOptions
 
 sim::NodeId Run::add_node(const std::string& name, sim::Program program) {
   const bool is_server = std::ranges::count(topology.servers, name) > 0;
-  return world.add_node(name, {name}, std::move(program), {.disk = world.options().disk, .clock = {}, .start = is_server});
+  return world.add_node(name, {name}, std::move(program),
+                        {.disk = world.options().disk, .clock = {}, .start = is_server});
 }
 
 bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
@@ -105,7 +110,9 @@ bool Run::wait_until(const std::function<bool()>& condition, Time deadline) {
 }
 
 bool Run::is_waived(const checkers::Finding& finding) const {
-  if (!is_beyond_fault_model() || checkers::rule_of(finding.anomaly).checker == checkers::history_checker) return false;
+  if (!is_beyond_fault_model() ||
+      checkers::rule_of(finding.anomaly).checker == checkers::history_checker)
+    return false;
   return !finding.seen || finding.seen->at >= since_begin(beyond_since());
 }
 
@@ -119,16 +126,20 @@ void Run::report(checkers::Finding finding) {
   Broken& rule = broken_[checkers::rank_of(finding.anomaly)];
   if (rule.counts.empty()) rule.counts.push_back({finding.anomaly, is_failure, 0});
   ++rule.counts.front().count;
-  if (is_failure && rule.findings.size() < findings_spelled_out) rule.findings.push_back(std::move(finding));
+  if (is_failure && rule.findings.size() < findings_spelled_out)
+    rule.findings.push_back(std::move(finding));
 }
 
 void Run::report(const checkers::Verdict& verdict) {
-  for (const checkers::AnomalyCount& count : verdict.counts) broken_[checkers::rank_of(count.anomaly)].counts.push_back(count);
+  for (const checkers::AnomalyCount& count : verdict.counts)
+    broken_[checkers::rank_of(count.anomaly)].counts.push_back(count);
   for (const checkers::Finding& finding : verdict.findings) {
     if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
   }
   if (verdict.outcome != checkers::Verdict::Outcome::unknown) return;
-  report({.anomaly = std::string(checkers::anomaly::unexpected_error), .sentence = verdict.reason, .variant = "no-verdict"});
+  report({.anomaly = std::string(checkers::anomaly::unexpected_error),
+          .sentence = verdict.reason,
+          .variant = "no-verdict"});
 }
 
 std::uint64_t Run::faults_begun() const {
@@ -209,10 +220,12 @@ void Run::take(const Branch& branch) {
 // The scenario's branches and the branch points are both scheduled here, so that a branch from a
 // file happens between the same two events as when it was first taken.
 void Run::schedule_branches() {
-  for (const Branch& branch : scenario.branches) world.schedule(after(began_, branch.at), [this, &branch] { take(branch); });
+  for (const Branch& branch : scenario.branches)
+    world.schedule(after(began_, branch.at), [this, &branch] { take(branch); });
   for (std::size_t i = 0; i < options_.branch_points.size(); ++i) {
     world.schedule(after(began_, options_.branch_points[i].at), [this, i] {
-      if (options_.on_branch_point(i)) take(result.sampled.branches.emplace_back(options_.branch_points[i]));
+      if (options_.on_branch_point(i))
+        take(result.sampled.branches.emplace_back(options_.branch_points[i]));
     });
   }
 }
@@ -235,10 +248,11 @@ void Run::measure_faults() {
                                   since_begin(std::max(event.start, began_)), since_begin(end)});
   }
   for (const Nemesis::Interval& fault : nemesis_->unlisted()) {
-    result.fault_times.push_back(
-        {std::string(info_of(fault.kind).name), fault.node, since_begin(fault.begin), since_begin(fault.end)});
+    result.fault_times.push_back({std::string(info_of(fault.kind).name), fault.node,
+                                  since_begin(fault.begin), since_begin(fault.end)});
   }
-  for (const auto& [kind, count] : nemesis_->begun()) result.ordered.push_back({std::string(info_of(kind).name), count});
+  for (const auto& [kind, count] : nemesis_->begun())
+    result.ordered.push_back({std::string(info_of(kind).name), count});
   for (std::size_t i = 0; i < sim::fault_kinds; ++i) {
     const auto kind = static_cast<sim::FaultKind>(i);
     if (const std::uint64_t count = world.faults().count_of(kind); count > 0)
@@ -248,17 +262,21 @@ void Run::measure_faults() {
 
 RunResult Run::conclude() {
   if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
-    report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = "the system did not become ready"});
+    report({.anomaly = std::string(checkers::anomaly::vacuous),
+            .sentence = "the system did not become ready"});
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));
     std::ranges::move(rule.findings, std::back_inserter(result.findings));
   }
   if (is_beyond_fault_model())
     result.exemptions.push_back(
-        {std::string(data_and_service), "the faults went beyond the fault model, so only histories were checked"});
+        {std::string(data_and_service),
+         "the faults went beyond the fault model, so only histories were checked"});
   result.outcome = worst_of(result.findings);
-  for (const auto& [set, count] : counted_) result.examined.push_back(checkers::examined(*set, count));
-  if (!result.service && !result.operations.empty()) result.service = service_of(result.operations, Time(scenario.duration));
+  for (const auto& [set, count] : counted_)
+    result.examined.push_back(checkers::examined(*set, count));
+  if (!result.service && !result.operations.empty())
+    result.service = service_of(result.operations, Time(scenario.duration));
   return std::move(result);
 }
 

@@ -52,7 +52,8 @@ struct RunOptions {
 };
 
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
-RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
+RunResult run_scenario(const Scenario& scenario, std::uint64_t seed,
+                       const RunOptions& options = {});
 
 /// Returns a copy of the scenario in which every loss of data is a failure. Its runs are the same,
 /// event for event.
@@ -75,8 +76,8 @@ class Run {
   const EventLog events;
   RunResult result;
 
-  /// Adds a machine whose host name is its name. A server starts at once, and any other node is down. The harness starts the
-  /// clients of the topology with the workload.
+  /// Adds a machine whose host name is its name. A server starts at once, and any other node is
+  /// down. The harness starts the clients of the topology with the workload.
   sim::NodeId add_node(const std::string& name, sim::Program program);
   /// Runs the world until `condition()`. Returns: whether it held before the deadline.
   bool wait_until(const std::function<bool()>& condition, Time deadline);
@@ -130,7 +131,9 @@ class Run {
     std::vector<checkers::Finding> findings;
   };
 
-  Time beyond_since() const { return std::min(left_fault_model_, nemesis_ ? nemesis_->operator_erred_at() : no_deadline); }
+  Time beyond_since() const {
+    return std::min(left_fault_model_, nemesis_ ? nemesis_->operator_erred_at() : no_deadline);
+  }
   bool is_waived(const checkers::Finding& finding) const;
   void tick();
   void reached(const Probe& probe, std::int32_t subject_id);

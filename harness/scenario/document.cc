@@ -8,26 +8,32 @@ namespace {
 
 void add_toml(const Node& table, const std::string& path, std::string& text) {
   for (const Node::Entry& entry : table.entries) {
-    if (!has_tables(entry.value)) text += quote_key(entry.key) + " = " + value_text(entry.value) + "\n";
+    if (!has_tables(entry.value))
+      text += quote_key(entry.key) + " = " + value_text(entry.value) + "\n";
   }
   for (const Node::Entry& entry : table.entries) {
     if (!has_tables(entry.value)) continue;
     const std::string below = (path.empty() ? "" : path + ".") + quote_key(entry.key);
-    if (entry.value.kind == Node::Kind::table) add_toml(entry.value, below, text += "\n[" + below + "]\n");
-    for (const Node& item : entry.value.items) add_toml(item, below, text += "\n[[" + below + "]]\n");
+    if (entry.value.kind == Node::Kind::table)
+      add_toml(entry.value, below, text += "\n[" + below + "]\n");
+    for (const Node& item : entry.value.items)
+      add_toml(item, below, text += "\n[[" + below + "]]\n");
   }
 }
 
 }  // namespace
 
 bool Node::operator==(const Node& other) const {
-  const auto same = [](const Entry& a, const Entry& b) { return a.key == b.key && a.value == b.value; };
-  return kind == other.kind && text == other.text && number == other.number && items == other.items &&
-         std::ranges::equal(entries, other.entries, same);
+  const auto same = [](const Entry& a, const Entry& b) {
+    return a.key == b.key && a.value == b.value;
+  };
+  return kind == other.kind && text == other.text && number == other.number &&
+         items == other.items && std::ranges::equal(entries, other.entries, same);
 }
 
 bool has_tables(const Node& node) {
-  return node.kind == Node::Kind::table || (!node.items.empty() && node.items.front().kind == Node::Kind::table);
+  return node.kind == Node::Kind::table ||
+         (!node.items.empty() && node.items.front().kind == Node::Kind::table);
 }
 
 std::string value_text(const Node& node) {
@@ -39,7 +45,9 @@ std::string value_text(const Node& node) {
   return "[" + text + "]";
 }
 
-std::string plain_text(const Node& node) { return node.kind == Node::Kind::text ? node.text : value_text(node); }
+std::string plain_text(const Node& node) {
+  return node.kind == Node::Kind::text ? node.text : value_text(node);
+}
 
 std::string toml_text(const Node& root) {
   std::string text;
@@ -107,7 +115,8 @@ std::string quote_text(std::string_view text) {
 
 std::string quote_key(std::string_view key) {
   const bool bare = !key.empty() && std::all_of(key.begin(), key.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c == '-';
   });
   return bare ? std::string(key) : quote_text(key);
 }

@@ -14,7 +14,8 @@ const Fields::Field* Fields::find(std::string_view key) const {
 Fields& Fields::table(std::string_view key, const Limits& limits) {
   // A table replaces a plain value with the same key. The system of a property needs this: it has
   // no name, and uses the key `system` for its nodes.
-  std::erase_if(fields_, [&](const Field& field) { return field.key == key && field.table == nullptr; });
+  std::erase_if(fields_,
+                [&](const Field& field) { return field.key == key && field.table == nullptr; });
   if (const Field* field = find(key)) return *field->table;
   fields_.push_back({key, limits, nullptr, nullptr, nullptr, std::make_unique<Fields>()});
   return *fields_.back().table;
@@ -37,18 +38,21 @@ void Fields::read(const Source& source) const {
   }
   for (const Node::Entry& entry : source.node.entries) {
     if (find(entry.key) != nullptr) continue;
-    rest_ != nullptr ? read_rest_(source.below(entry.key, entry.value), entry.key, rest_) : refuse(source, entry);
+    rest_ != nullptr ? read_rest_(source.below(entry.key, entry.value), entry.key, rest_)
+                     : refuse(source, entry);
   }
 }
 
 void Fields::refuse(const Source& source, const Node::Entry& entry) const {
   for (const auto& [old_key, key] : renamed_) {
     if (old_key != entry.key) continue;
-    return source.problems.unknown_key(source.path, entry, key, "'" + entry.key + "' is now called '" + std::string(key) + "'");
+    return source.problems.unknown_key(
+        source.path, entry, key, "'" + entry.key + "' is now called '" + std::string(key) + "'");
   }
   std::vector<std::string_view> known;
   for (const Field& field : fields_) known.push_back(field.key);
-  source.problems.unknown_key(source.path, entry, closest_word(entry.key, known), unknown_word("key", entry.key, known));
+  source.problems.unknown_key(source.path, entry, closest_word(entry.key, known),
+                              unknown_word("key", entry.key, known));
 }
 
 Node Fields::write(const Fields& defaults) const {
@@ -56,15 +60,19 @@ Node Fields::write(const Fields& defaults) const {
   Node written;
   for (const Field& field : fields_) {
     const Field* standard = defaults.find(field.key);
-    const Fields& table_defaults = field.table != nullptr && standard != nullptr ? *standard->table : none;
-    Node value = field.table != nullptr ? field.table->write(table_defaults) : field.write(field.value);
-    const bool is_default =
-        field.table != nullptr ? value.entries.empty() : standard != nullptr && value == standard->write(standard->value);
+    const Fields& table_defaults =
+        field.table != nullptr && standard != nullptr ? *standard->table : none;
+    Node value =
+        field.table != nullptr ? field.table->write(table_defaults) : field.write(field.value);
+    const bool is_default = field.table != nullptr
+                                ? value.entries.empty()
+                                : standard != nullptr && value == standard->write(standard->value);
     if (is_default && !field.limits.required) continue;
     value.is_fixed = field.limits.fixed || field.limits.required;
     written.entries.push_back({std::string(field.key), std::move(value)});
   }
-  if (rest_ != nullptr) std::ranges::move(write_rest_(rest_).entries, std::back_inserter(written.entries));
+  if (rest_ != nullptr)
+    std::ranges::move(write_rest_(rest_).entries, std::back_inserter(written.entries));
   return written;
 }
 

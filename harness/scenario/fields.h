@@ -28,8 +28,10 @@ class Fields {
     if constexpr (Described<T>) {
       describe(table(key, limits), value);
     } else {
-      fields_.push_back({key, limits, &value, [](const Source& source, void* to) { read_value(source, *static_cast<T*>(to)); },
-                         [](const void* from) { return node_of(*static_cast<const T*>(from)); }, nullptr});
+      fields_.push_back(
+          {key, limits, &value,
+           [](const Source& source, void* to) { read_value(source, *static_cast<T*>(to)); },
+           [](const void* from) { return node_of(*static_cast<const T*>(from)); }, nullptr});
     }
   }
   /// Returns the fields of the table under `key`. A system may add its own keys to a table of the
@@ -45,7 +47,9 @@ class Fields {
     rest_ = &tables;
   }
   /// Makes the error message for `old_key` point to `key`.
-  void renamed(std::string_view old_key, std::string_view key) { renamed_.emplace_back(old_key, key); }
+  void renamed(std::string_view old_key, std::string_view key) {
+    renamed_.emplace_back(old_key, key);
+  }
   /// Moves a field to the end, where it is written last.
   void put_last(std::string_view key);
 
@@ -89,7 +93,8 @@ void read_value(const Source& source, T& value) {
 template <Described T>
 Node node_of(const T& value) {
   T defaults{};
-  return fields_of(const_cast<T&>(value)).write(fields_of(defaults));  // The cast is safe, because write() does not modify the value.
+  /// The cast is safe, because write() does not modify the value.
+  return fields_of(const_cast<T&>(value)).write(fields_of(defaults));
 }
 
 /// The system-specific part of a scenario. A Spec holds any Described struct by value.
@@ -98,7 +103,8 @@ class Spec {
   Spec() = default;
   template <Described T>
   explicit Spec(T value)
-      : value_(std::move(value)), describe_([](Fields& fields, Spec& spec) { describe(fields, spec.as<T>()); }) {}
+      : value_(std::move(value)),
+        describe_([](Fields& fields, Spec& spec) { describe(fields, spec.as<T>()); }) {}
 
   /// Requires: this Spec holds a T.
   template <class T>

@@ -1,4 +1,5 @@
-// Problems: collects what is wrong with a scenario, first while its file is read and then while its values are checked.
+// Problems: collects what is wrong with a scenario, first while its file is read and then while its
+// values are checked.
 //
 // It remembers the position of each value, so that a later check can point at a line. It also
 // remembers which values could not be read, so that checks do not report problems that follow from
@@ -20,7 +21,8 @@ std::string path_below(const std::string& path, std::string_view key);
 /// Returns the path of an array item, such as "fault[2]".
 std::string item_path(std::string_view array, std::size_t index);
 /// Returns a message such as "unknown key 'x'; did you mean 'y'?".
-std::string unknown_word(std::string_view what, std::string_view word, const std::vector<std::string_view>& known);
+std::string unknown_word(std::string_view what, std::string_view word,
+                         const std::vector<std::string_view>& known);
 
 class Problems {
  public:
@@ -45,7 +47,8 @@ class Problems {
   void unreadable(const std::string& path, Position at, std::string message);
   /// `path` names the table that contains the key. `meant` is the key that the author may have
   /// meant.
-  void unknown_key(const std::string& path, const Node::Entry& entry, std::string_view meant, std::string message);
+  void unknown_key(const std::string& path, const Node::Entry& entry, std::string_view meant,
+                   std::string message);
   /// Records a syntax error. A missing value may have been in the statement that could not be
   /// parsed.
   void unparsed(Problem problem);

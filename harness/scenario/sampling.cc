@@ -22,14 +22,16 @@ Range<T> one_value(RandomStream random, const Range<T>& range) {
 // Samples a parameter from the scenario's range, or else from the default range of the fault kind.
 // Clears the parameter if the kind does not take it.
 template <class T>
-void fix_parameter(const RandomSource& source, std::string_view key, std::optional<Range<T>>& stated,
-                   const std::optional<Range<T>>& standard) {
-  stated = standard ? std::optional(one_value(source.stream(key), stated.value_or(*standard))) : std::nullopt;
+void fix_parameter(const RandomSource& source, std::string_view key,
+                   std::optional<Range<T>>& stated, const std::optional<Range<T>>& standard) {
+  stated = standard ? std::optional(one_value(source.stream(key), stated.value_or(*standard)))
+                    : std::nullopt;
 }
 
 class FaultSampler {
  public:
-  explicit FaultSampler(SampledScenario& sampled) : sampled_(sampled), scenario_(sampled.scenario), topology_(topology_of(scenario_)) {}
+  explicit FaultSampler(SampledScenario& sampled)
+      : sampled_(sampled), scenario_(sampled.scenario), topology_(topology_of(scenario_)) {}
 
   void run() {
     for (FaultSpec& fault : scenario_.faults) fix_fault(fault);
@@ -40,9 +42,11 @@ class FaultSampler {
     topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
     // Removes the faults that have no target with this seed, because their node is not in the
     // sampled topology or has no peer.
-    std::erase_if(scenario_.faults,
-                  [&](const FaultSpec& fault) { return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value(); });
-    std::ranges::sort(scenario_.faults, {}, [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
+    std::erase_if(scenario_.faults, [&](const FaultSpec& fault) {
+      return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value();
+    });
+    std::ranges::sort(scenario_.faults, {},
+                      [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
   }
 
  private:
@@ -68,13 +72,17 @@ class FaultSampler {
 
   void fix_fault(FaultSpec& fault) {
     const FaultInfo& info = info_of(fault.kind);
-    if (fault.id.empty()) fault.id = free_id(std::string(info.name) + "@" + format_duration(fault.at.low));
+    if (fault.id.empty())
+      fault.id = free_id(std::string(info.name) + "@" + format_duration(fault.at.low));
     const RandomSource source = fault_source(sampled_.source.seed(), fault.id);
     fault.at = one_value(source.stream("at"), fault.at);
-    if (info.takes_node) pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
+    if (info.takes_node)
+      pick_node(source.stream("node"), fault.node, fault.node.empty(), fault.peer);
     // As a peer, "servers" means all other servers.
-    if (info.takes_peer && fault.peer != "servers") pick_node(source.stream("peer"), fault.peer, false, fault.node);
-    if (waits_for_target(topology_, fault)) fix_parameter(source, "delay", fault.delay, {Range<Duration>{}});
+    if (info.takes_peer && fault.peer != "servers")
+      pick_node(source.stream("peer"), fault.peer, false, fault.node);
+    if (waits_for_target(topology_, fault))
+      fix_parameter(source, "delay", fault.delay, {Range<Duration>{}});
     fix_parameter(source, "for", fault.lasts, info.lasts);
     fix_parameter(source, "restart_after", fault.restart_after, info.restart_after);
     fix_parameter(source, "latency", fault.latency, info.latency);
@@ -88,20 +96,25 @@ class FaultSampler {
   // Returns an unused id, so that even two faults of the same kind at the same time have separate
   // random streams.
   std::string free_id(const std::string& wanted) const {
-    const auto taken = [&](const std::string& id) { return std::ranges::count(scenario_.faults, id, &FaultSpec::id) > 0; };
+    const auto taken = [&](const std::string& id) {
+      return std::ranges::count(scenario_.faults, id, &FaultSpec::id) > 0;
+    };
     if (!taken(wanted)) return wanted;
     for (int i = 2;; ++i) {
       if (std::string next = wanted + "#" + std::to_string(i); !taken(next)) return next;
     }
   }
 
-  // If `word` stands for any node of a set, this function replaces it by the name of a node other than `other_end`.
-  void pick_node(RandomStream random, std::string& word, bool is_usual_victim, const std::string& other_end) const {
+  // If `word` stands for any node of a set, this function replaces it by the name of a node other
+  // than `other_end`.
+  void pick_node(RandomStream random, std::string& word, bool is_usual_victim,
+                 const std::string& other_end) const {
     const NodeSet* set = find_set(topology_, word);
     if (!is_usual_victim && (set == nullptr || set->means_all)) return;
     NodeNames nodes = is_usual_victim ? topology_.usual_victims : set->nodes;
     std::erase(nodes, other_end);
-    if (!nodes.empty()) word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
+    if (!nodes.empty())
+      word = word == some_servers ? pick_list(random, nodes) : pick_name(random, nodes);
   }
 
   // One node is always in the list, and each other node is in it with probability 1/2. Removing a
@@ -111,7 +124,8 @@ class FaultSampler {
     const std::uint64_t salt = ~random.next();
     std::string list;
     for (const std::string& node : nodes) {
-      if (node == certain || hash_text(node, salt) % 2 == 0) list += (list.empty() ? "" : ", ") + node;
+      if (node == certain || hash_text(node, salt) % 2 == 0)
+        list += (list.empty() ? "" : ", ") + node;
     }
     return list;
   }
@@ -124,7 +138,9 @@ class FaultSampler {
 }  // namespace
 
 bool SampledScenario::stays(SwarmGroup group, const std::string& what) {
-  if (std::ranges::count(scenario.swarm, group) == 0 || source.child("swarm").stream(what).chance({1, 2})) return true;
+  if (std::ranges::count(scenario.swarm, group) == 0 ||
+      source.child("swarm").stream(what).chance({1, 2}))
+    return true;
   mask.push_back(what + " off");
   return false;
 }
@@ -135,20 +151,24 @@ void SampledScenario::fix(const std::string& what, Range<std::int64_t>& range) {
   mask.push_back(what + " = " + std::to_string(range.low));
 }
 
-RandomSource fault_source(std::uint64_t seed, std::string_view id) { return RandomSource(seed).child("fault").child(id); }
+RandomSource fault_source(std::uint64_t seed, std::string_view id) {
+  return RandomSource(seed).child("fault").child(id);
+}
 
 const std::string& pick_name(RandomStream random, const std::vector<std::string>& names) {
   ENSURE(!names.empty());
   const std::uint64_t sample = random.next();
-  return *std::max_element(names.begin(), names.end(), [&](const std::string& a, const std::string& b) {
-    return std::pair(hash_text(a, sample), a) < std::pair(hash_text(b, sample), b);
-  });
+  return *std::max_element(
+      names.begin(), names.end(), [&](const std::string& a, const std::string& b) {
+        return std::pair(hash_text(a, sample), a) < std::pair(hash_text(b, sample), b);
+      });
 }
 
 SampledScenario sample(const Scenario& scenario, std::uint64_t seed) {
   SampledScenario sampled{scenario, RandomSource(seed)};
   if (scenario.buggify) sampled.scenario.buggify = sampled.stays(SwarmGroup::code, "buggify");
-  if (scenario.random_schedule) sampled.scenario.random_schedule = sampled.stays(SwarmGroup::code, "random_schedule");
+  if (scenario.random_schedule)
+    sampled.scenario.random_schedule = sampled.stays(SwarmGroup::code, "random_schedule");
   scenario.system->sample(sampled);
   FaultSampler(sampled).run();
   sampled.scenario.swarm.clear();

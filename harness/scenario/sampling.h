@@ -1,6 +1,6 @@
-// sample() turns a scenario and a seed into the scenario of that one run. In the result, every fault
-// is explicit, every range is fixed, and every swarm switch is decided. The only randomness left is
-// what the clients and the simulator sample during the run.
+// sample() turns a scenario and a seed into the scenario of that one run. In the result, every
+// fault is explicit, every range is fixed, and every swarm switch is decided. The only randomness
+// left is what the clients and the simulator sample during the run.
 //
 // Every value has its own random stream, named after its purpose. So removing a fault, a family, a
 // knob or a client changes no other value. Nodes are picked in a similar way: each node gets a hash

@@ -42,7 +42,8 @@ static void describe(Fields& fields, FaultSpec& fault) {
 
 static void describe(Fields& fields, FaultFamily& family) {
   fields.add("kind", family.kind);
-  fields.add("every", family.every, a_millisecond);  // Faults that are less than a millisecond apart would act as one long fault.
+  // Faults that are less than a millisecond apart would act as one long fault.
+  fields.add("every", family.every, a_millisecond);
   describe_parameters(fields, family);
 }
 
@@ -96,8 +97,11 @@ bool Expect::names(std::string_view anomaly) const {
 Scenario::Scenario(const System& tested) : system(&tested), spec(tested.default_spec()) {}
 
 EnumNames<SwarmGroup> names_of(SwarmGroup) {
-  static constexpr auto names = std::to_array<std::pair<SwarmGroup, std::string_view>>(
-      {{SwarmGroup::chaos, "chaos"}, {SwarmGroup::knobs, "knobs"}, {SwarmGroup::clients, "clients"}, {SwarmGroup::code, "code"}});
+  static constexpr auto names =
+      std::to_array<std::pair<SwarmGroup, std::string_view>>({{SwarmGroup::chaos, "chaos"},
+                                                              {SwarmGroup::knobs, "knobs"},
+                                                              {SwarmGroup::clients, "clients"},
+                                                              {SwarmGroup::code, "code"}});
   return names;
 }
 

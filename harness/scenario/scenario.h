@@ -42,8 +42,11 @@ struct DiskModel {
 
 /// The fault parameters that the scenario states. The defaults for the rest are in fault_infos().
 struct FaultParameters {
-  std::string node;  // The target: a name, a list, a set or a role (faults/topology.h). If empty, one of the topology's `usual_victims` is chosen.
-  std::string peer;  // The other end of a link, as a name or a set of nodes. An empty string means all other nodes.
+  /// The target: a name, a list, a set or a role (faults/topology.h). If empty, one of the
+  /// topology's `usual_victims` is chosen.
+  std::string node;
+  /// The other end of a link, as a name or a set of nodes. An empty string means all other nodes.
+  std::string peer;
   std::string when;  // If set, the fault waits until a node reaches the probe with this name.
   /// The time between the arrival of the awaited probe or role and the fault.
   std::optional<Range<Duration>> delay;
@@ -87,14 +90,16 @@ struct FaultFamily : FaultParameters {
   bool operator==(const FaultFamily&) const = default;
 };
 
-/// Returns the kind of fault that the family states. If the family states no kind, its name is read as a kind.
+/// Returns the kind of fault that the family states. If the family states no kind, its name is read
+/// as a kind.
 std::optional<FaultKind> family_kind(std::string_view name, const FaultFamily& family);
 
 struct Chaos {
   Duration from{};  // The earliest time at which a fault may begin.
   /// The latest time at which a fault may begin. Defaults to the end of the workload.
   std::optional<Duration> until{};
-  Ratio intensity{1, 1};  // A factor for the fault rate of every family. For example, 1/2 gives half as many faults.
+  /// A factor for the fault rate of every family. For example, 1/2 gives half as many faults.
+  Ratio intensity{1, 1};
   Named<FaultFamily> families{};
 
   bool operator==(const Chaos&) const = default;
@@ -106,7 +111,8 @@ struct Chaos {
 struct Branch {
   Duration at{};
   std::int64_t seed = 1;
-  bool fault_free = false;  // If true, no fault begins from `at` on. Active faults continue as scheduled.
+  /// If true, no fault begins from `at` on. Active faults continue as scheduled.
+  bool fault_free = false;
 
   bool operator==(const Branch&) const = default;
 };
@@ -136,12 +142,14 @@ struct Scenario {
   Scenario() = default;
 
   const System* system = nullptr;
-  std::string system_name;  // The system name from the file. An empty name selects the program's first system.
-  Spec spec;  // The system-specific tables.
-  std::string name;               // Defaults to the name of the file.
-  Duration duration = 30s;        // The duration of the workload. Healing and final reads come after it.
+  /// The system name from the file. An empty name selects the program's first system.
+  std::string system_name;
+  Spec spec;                // The system-specific tables.
+  std::string name;         // Defaults to the name of the file.
+  Duration duration = 30s;  // The duration of the workload. Healing and final reads come after it.
   std::vector<std::string> bugs;  // The known bugs that are enabled (base/bug.h).
-  /// Servers now and then do something rare that they are free to do at any time (Buggify in runtime/env.h).
+  /// Servers now and then do something rare that they are free to do at any time (Buggify in
+  /// runtime/env.h).
   bool buggify = false;
   /// If true, any ready fiber of a process may run next. Otherwise the fiber that has waited
   /// longest runs next.

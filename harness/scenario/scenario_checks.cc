@@ -22,7 +22,10 @@ std::vector<std::string_view> names_in(const std::vector<const T*>& items) {
 class ScenarioChecker {
  public:
   ScenarioChecker(const Scenario& scenario, Problems& problems)
-      : scenario_(scenario), catalog_(scenario.system->catalog()), topology_(topology_of(scenario)), problems_(problems) {}
+      : scenario_(scenario),
+        catalog_(scenario.system->catalog()),
+        topology_(topology_of(scenario)),
+        problems_(problems) {}
 
   void run() {
     if (!scenario_.system_name.empty() && scenario_.system_name != catalog_.name)
@@ -32,7 +35,8 @@ class ScenarioChecker {
       problems_.add("name", "expected a name without '/': files are named after it");
     for (std::size_t i = 0; i < scenario_.bugs.size(); ++i) {
       if (catalog_.find_bug(scenario_.bugs[i]) == nullptr)
-        problems_.add(item_path("bug", i), unknown_word("bug", scenario_.bugs[i], names_in(catalog_.bugs)));
+        problems_.add(item_path("bug", i),
+                      unknown_word("bug", scenario_.bugs[i], names_in(catalog_.bugs)));
     }
     check_faults();
     check_families();
@@ -48,7 +52,8 @@ class ScenarioChecker {
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       const FaultSpec& fault = scenario_.faults[i];
       const std::string path = item_path("fault", i);
-      if (!fault.id.empty() && !ids.insert(fault.id).second) problems_.add(path + ".id", "another fault has the same id");
+      if (!fault.id.empty() && !ids.insert(fault.id).second)
+        problems_.add(path + ".id", "another fault has the same id");
       if (problems_.was_read(path + ".kind")) check_fault(path, fault, fault.kind);
     }
   }
@@ -69,16 +74,21 @@ class ScenarioChecker {
 
   void check_times() {
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
-      if (scenario_.faults[i].at.high >= scenario_.duration) problems_.add(item_path("fault", i) + ".at", std::string(too_late));
+      if (scenario_.faults[i].at.high >= scenario_.duration)
+        problems_.add(item_path("fault", i) + ".at", std::string(too_late));
     }
     for (std::size_t i = 0; i < scenario_.branches.size(); ++i) {
-      if (scenario_.branches[i].at > scenario_.duration) problems_.add(item_path("branch", i) + ".at", std::string(too_late));
+      if (scenario_.branches[i].at > scenario_.duration)
+        problems_.add(item_path("branch", i) + ".at", std::string(too_late));
     }
     const Chaos& chaos = scenario_.chaos;
     if (chaos.families.empty() || !problems_.was_read("chaos.until")) return;
     const Duration until = chaos.until.value_or(scenario_.duration);
-    if (until > scenario_.duration) problems_.add("chaos.until", "the workload ends before this time");
-    if (chaos.from >= until) problems_.add("chaos.from", "no fault can begin: the latest start time is " + format_duration(until));
+    if (until > scenario_.duration)
+      problems_.add("chaos.until", "the workload ends before this time");
+    if (chaos.from >= until)
+      problems_.add("chaos.from",
+                    "no fault can begin: the latest start time is " + format_duration(until));
   }
 
   void check_fault(const std::string& path, const FaultParameters& fault, FaultKind kind) {
@@ -122,28 +132,36 @@ class ScenarioChecker {
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)
-      problems_.add(path + "." + std::string(key), "'" + std::string(info.name) + "' does not take this key; it takes " + taken);
+      problems_.add(path + "." + std::string(key),
+                    "'" + std::string(info.name) + "' does not take this key; it takes " + taken);
   }
 
   void check_hold(const std::string& path, const FaultParameters& fault) {
     const std::vector<std::string_view> known = scenario_.system->request_names(scenario_);
-    if (known.empty()) return problems_.add(path, "the requests of this system cannot be told apart: use 'clog'");
+    if (known.empty())
+      return problems_.add(path, "the requests of this system cannot be told apart: use 'clog'");
     if (!fault.request.empty() && std::ranges::count(known, fault.request) == 0)
       problems_.add(path + ".request", unknown_word("request", fault.request, known));
     if (!fault.release_when.empty() && catalog_.find_probe(fault.release_when) == nullptr)
-      problems_.add(path + ".release_when", unknown_word("probe", fault.release_when, names_in(catalog_.probes)));
+      problems_.add(path + ".release_when",
+                    unknown_word("probe", fault.release_when, names_in(catalog_.probes)));
   }
 
   void check_probe(const std::string& path, const FaultParameters& fault) {
     if (fault.when.empty()) {
       if (fault.node == actor || fault.node == subject)
-        problems_.add(path + ".node", "this node refers to a probe: name the probe with when = ...");
+        problems_.add(path + ".node",
+                      "this node refers to a probe: name the probe with when = ...");
       return;
     }
     const Probe* probe = catalog_.find_probe(fault.when);
-    if (probe == nullptr) return problems_.add(path + ".when", unknown_word("probe", fault.when, names_in(catalog_.probes)));
-    if (!scenario_.system->can_reach(*probe, scenario_)) problems_.add(path + ".when", "no node of this scenario can reach this probe");
-    if (fault.node == subject && !probe->has_subject) problems_.add(path + ".node", "'" + fault.when + "' has no subject");
+    if (probe == nullptr)
+      return problems_.add(path + ".when",
+                           unknown_word("probe", fault.when, names_in(catalog_.probes)));
+    if (!scenario_.system->can_reach(*probe, scenario_))
+      problems_.add(path + ".when", "no node of this scenario can reach this probe");
+    if (fault.node == subject && !probe->has_subject)
+      problems_.add(path + ".node", "'" + fault.when + "' has no subject");
     if (const NodeRole* role = find_role(topology_, fault.node); role != nullptr && role->awaited)
       problems_.add(path + ".node", "a fault waits for this key or for 'when', not for both");
   }
@@ -154,11 +172,13 @@ class ScenarioChecker {
     known.insert(known.end(), topology_.clients.begin(), topology_.clients.end());
     if (node.find(',') != std::string::npos) {
       for (const std::string& name : names_in_list(node)) {
-        if (std::ranges::count(known, name) == 0) problems_.add(path, unknown_word("node", name, known));
+        if (std::ranges::count(known, name) == 0)
+          problems_.add(path, unknown_word("node", name, known));
       }
       return;
     }
-    for (auto set = topology_.sets.rbegin(); set != topology_.sets.rend(); ++set) known.insert(known.begin(), set->word);
+    for (auto set = topology_.sets.rbegin(); set != topology_.sets.rend(); ++set)
+      known.insert(known.begin(), set->word);
     if (std::ranges::find(known, node) != known.end()) return;
     if (may_be_role) {
       for (const NodeRole& role : topology_.roles) known.push_back(role.word);

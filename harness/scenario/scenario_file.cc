@@ -18,7 +18,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   for (std::size_t i = 0; i < settings.size(); ++i) {
     const auto number = static_cast<std::uint32_t>(i + 1);
     const Result<> applied = apply_setting(parsed.root, settings[i], number);
-    if (!applied && problems.all_was_parsed()) problems.unreadable({}, {0, number}, applied.error().detail);
+    if (!applied && problems.all_was_parsed())
+      problems.unreadable({}, {0, number}, applied.error().detail);
   }
 
   resolve_aliases(parsed.root);
@@ -30,7 +31,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
 
   read.problems = std::move(problems).take();
   for (Problem& problem : read.problems) {
-    if (problem.at.line == 0 && problem.at.column != 0) problem.setting = settings[problem.at.column - 1];
+    if (problem.at.line == 0 && problem.at.column != 0)
+      problem.setting = settings[problem.at.column - 1];
   }
   return read;
 }
@@ -38,7 +40,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
 Result<const System*> system_of(std::span<const System* const> systems, std::string_view text) {
   const ParsedToml parsed = parse_toml(text);
   const Node* const name = parsed.root.find("system");
-  return name == nullptr || name->kind != Node::Kind::text ? systems.front() : system_named(systems, name->text);
+  return name == nullptr || name->kind != Node::Kind::text ? systems.front()
+                                                           : system_named(systems, name->text);
 }
 
 Result<const System*> system_named(std::span<const System* const> systems, std::string_view name) {
@@ -58,7 +61,8 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
 
 Node document_of(const Scenario& scenario) {
   Scenario defaults(*scenario.system);
-  return fields_of(const_cast<Scenario&>(scenario)).write(fields_of(defaults));  // The cast is safe, because write() does not modify the scenario.
+  // The cast is safe, because write() does not modify the scenario.
+  return fields_of(const_cast<Scenario&>(scenario)).write(fields_of(defaults));
 }
 
 std::string write_scenario(const Scenario& scenario) { return toml_text(document_of(scenario)); }

@@ -40,7 +40,8 @@ std::optional<std::vector<Step>> split_path(std::string_view path) {
     if (path.starts_with('[')) {
       std::size_t index = 0;
       const auto [end, error] = std::from_chars(path.data() + 1, path.data() + path.size(), index);
-      if (error != std::errc{} || end == path.data() + path.size() || *end != ']') return std::nullopt;
+      if (error != std::errc{} || end == path.data() + path.size() || *end != ']')
+        return std::nullopt;
       step.index = index;
       path.remove_prefix(static_cast<std::size_t>(end - path.data()) + 1);
     }
@@ -63,7 +64,8 @@ Step take_key(const Node& table, std::span<const Step>& steps) {
     if (table.find(key) != nullptr) longest = count;
   }
   Step taken = steps.front();
-  for (const Step& step : steps.subspan(1, longest - 1)) taken = {taken.key + "." + step.key, step.index};
+  for (const Step& step : steps.subspan(1, longest - 1))
+    taken = {taken.key + "." + step.key, step.index};
   steps = steps.subspan(longest);
   return taken;
 }
@@ -107,9 +109,11 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
   Node* node = &root;
   std::string path;
   for (std::span<const Step> rest = *steps; !rest.empty();) {
-    if (node->kind == Node::Kind::array) return bad("'" + path + "' is an array, say which: " + items_of(*node, path));
+    if (node->kind == Node::Kind::array)
+      return bad("'" + path + "' is an array, say which: " + items_of(*node, path));
     if (node->kind != Node::Kind::table) {
-      return bad("'" + path + "' is " + std::string(to_string(node->kind)) + " and holds no other value");
+      return bad("'" + path + "' is " + std::string(to_string(node->kind)) +
+                 " and holds no other value");
     }
 
     const Step step = take_key(*node, rest);
@@ -124,7 +128,8 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
     if (found == nullptr) return bad("there is no " + item + ", nor any other '" + path + "'");
     if (found->kind != Node::Kind::array)
       return bad("'" + path + "' is " + std::string(to_string(found->kind)) + ", not an array");
-    if (*step.index >= found->items.size()) return bad("there is no " + item + "; there are: " + items_of(*found, path));
+    if (*step.index >= found->items.size())
+      return bad("there is no " + item + "; there are: " + items_of(*found, path));
     node = &found->items[*step.index];
     path = item;
   }

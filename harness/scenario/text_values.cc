@@ -43,7 +43,8 @@ std::optional<Ratio> exact(std::int64_t numerator, std::int64_t denominator) {
   if (denominator <= 0 || numerator > denominator) return std::nullopt;
   const std::int64_t divisor = std::gcd(numerator, denominator);
   if (denominator / divisor > UINT32_MAX) return std::nullopt;
-  return Ratio{static_cast<std::uint32_t>(numerator / divisor), static_cast<std::uint32_t>(denominator / divisor)};
+  return Ratio{static_cast<std::uint32_t>(numerator / divisor),
+               static_cast<std::uint32_t>(denominator / divisor)};
 }
 
 // Parses a percentage. A decimal such as "0.25" is read as the fraction 25/100 of a percent.
@@ -93,7 +94,8 @@ std::string format_duration(Duration duration) {
   const std::int64_t count = duration.count();
   if (count == 0) return "0s";
   for (const Unit& unit : units) {
-    if (count % unit.nanoseconds == 0) return std::to_string(count / unit.nanoseconds) + std::string(unit.name);
+    if (count % unit.nanoseconds == 0)
+      return std::to_string(count / unit.nanoseconds) + std::string(unit.name);
   }
   return std::to_string(count) + "ns";
 }

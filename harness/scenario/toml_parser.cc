@@ -18,7 +18,9 @@ constexpr std::size_t max_line_bytes = 4096;
 // A file with more syntax errors than this is assumed not to be TOML.
 constexpr std::size_t max_syntax_errors = 10;
 
-Position position_of(const toml::source_region& source) { return {source.begin.line, source.begin.column}; }
+Position position_of(const toml::source_region& source) {
+  return {source.begin.line, source.begin.column};
+}
 
 Node convert(const toml::node& source);
 
@@ -104,7 +106,9 @@ class Statements {
     std::size_t end = first + 1;
     // A table's values are removed with its header, because they would otherwise belong to the
     // previous table.
-    while (end < line_count() && !(is_head ? this->line(end).starts_with('[') && begins(end) : begins(end))) ++end;
+    while (end < line_count() &&
+           !(is_head ? this->line(end).starts_with('[') && begins(end) : begins(end)))
+      ++end;
     bool any = false;
     for (std::size_t i = lines_[first]; i < lines_[end]; ++i) {
       if (text_[i] == '\n' || text_[i] == ' ') continue;
@@ -132,20 +136,26 @@ class Statements {
       const std::size_t end = text.find(text.front(), 1);
       return end != std::string_view::npos && trimmed(text.substr(end + 1)).starts_with('=');
     }
-    return std::isalpha(static_cast<unsigned char>(text.front())) != 0 || text.front() == '_' || text.front() == '=';
+    return std::isalpha(static_cast<unsigned char>(text.front())) != 0 || text.front() == '_' ||
+           text.front() == '=';
   }
 
   std::string text_;
-  std::vector<std::size_t> lines_;  // The start offset of each line, followed by the end offset of the text.
+  // The start offset of each line, followed by the end offset of the text.
+  std::vector<std::size_t> lines_;
 };
 
 // The most common mistake is a value without quotes, such as `every = 10ms`.
 std::string quotes_are_missing(std::string_view line) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return {};
-  const std::string_view value = trimmed(line.substr(equals + 1, line.find('#', equals) - equals - 1));
-  if (value.empty() || value.find_first_of(" \t\"'[]{}=,") != std::string_view::npos || parse_toml_value(value)) return {};
-  if (value == "True" || value == "False") return value == "True" ? "; did you mean true?" : "; did you mean false?";
+  const std::string_view value =
+      trimmed(line.substr(equals + 1, line.find('#', equals) - equals - 1));
+  if (value.empty() || value.find_first_of(" \t\"'[]{}=,") != std::string_view::npos ||
+      parse_toml_value(value))
+    return {};
+  if (value == "True" || value == "False")
+    return value == "True" ? "; did you mean true?" : "; did you mean false?";
   return "; did you mean " + quote_text(value) + ", in quotes?";
 }
 
@@ -164,7 +174,8 @@ std::uint32_t overlong_line(std::string_view text) {
 ParsedToml parse_toml(std::string_view text) {
   ParsedToml parsed;
   if (const std::uint32_t line = overlong_line(text); line != 0) {
-    parsed.problems.push_back({{line, 1}, {}, "expected a line of at most " + std::to_string(max_line_bytes) + " bytes"});
+    parsed.problems.push_back(
+        {{line, 1}, {}, "expected a line of at most " + std::to_string(max_line_bytes) + " bytes"});
     return parsed;
   }
 

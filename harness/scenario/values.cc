@@ -11,12 +11,13 @@ namespace {
 /// Returns whether `number` is within the limits, and reports a problem if it is not. `text_of`
 /// formats a number in the notation of the file.
 template <class TextOf>
-bool is_within_limits(const Source& source, std::int64_t number, const std::string& got, TextOf text_of) {
+bool is_within_limits(const Source& source, std::int64_t number, const std::string& got,
+                      TextOf text_of) {
   const Limits& limits = source.limits;
   if (number >= limits.min && number <= limits.max) return true;
   const bool bounded = limits.max != std::numeric_limits<std::int64_t>::max();
-  const std::string wanted =
-      bounded ? "from " + text_of(limits.min) + " to " + text_of(limits.max) : "at least " + text_of(limits.min);
+  const std::string wanted = bounded ? "from " + text_of(limits.min) + " to " + text_of(limits.max)
+                                     : "at least " + text_of(limits.min);
   source.complain("expected " + wanted + ", got " + got);
   return false;
 }
@@ -25,9 +26,11 @@ void add_settings(const Source& source, const Node& table, const std::string& pr
                   std::vector<std::pair<std::string, Source>>& settings) {
   for (const Node::Entry& entry : table.entries) {
     const std::string name = prefix + entry.key;
-    if (entry.value.kind == Node::Kind::table && !entry.value.entries.empty() && entry.value.find("one_of") == nullptr) {
+    if (entry.value.kind == Node::Kind::table && !entry.value.entries.empty() &&
+        entry.value.find("one_of") == nullptr) {
       add_settings(source, entry.value, name + ".", settings);
-    } else if (std::ranges::any_of(settings, [&](const auto& setting) { return setting.first == name; })) {
+    } else if (std::ranges::any_of(settings,
+                                   [&](const auto& setting) { return setting.first == name; })) {
       source.problems.unreadable(path_below(source.path, name), entry.at, "stated twice");
     } else {
       settings.emplace_back(name, source.below(name, entry.value));
@@ -44,11 +47,14 @@ Node node_with(Node::Kind kind, std::int64_t number) {
 
 }  // namespace
 
-void Source::complain(std::string message) const { problems.unreadable(path, node.at, std::move(message)); }
+void Source::complain(std::string message) const {
+  problems.unreadable(path, node.at, std::move(message));
+}
 
 void Source::expected(const std::string& what) const {
   const bool is_shown = node.kind == Node::Kind::text || node.kind == Node::Kind::integer;
-  complain("expected " + what + ", got " + (is_shown ? value_text(node) : std::string(to_string(node.kind))));
+  complain("expected " + what + ", got " +
+           (is_shown ? value_text(node) : std::string(to_string(node.kind))));
 }
 
 Source Source::item(std::size_t index) const {
@@ -65,12 +71,14 @@ Source Source::below(std::string_view key, const Node& value, const Limits& its_
 
 bool Source::is_array() const {
   if (node.kind == Node::Kind::array) return true;
-  expected(node.kind == Node::Kind::table ? "an array (of tables: in [[double brackets]])" : "an array");
+  expected(node.kind == Node::Kind::table ? "an array (of tables: in [[double brackets]])"
+                                          : "an array");
   return false;
 }
 
 std::optional<std::size_t> Source::one_of(const std::vector<std::string_view>& words) const {
-  const std::string word = node.kind == Node::Kind::integer ? std::to_string(node.number) : node.text;
+  const std::string word =
+      node.kind == Node::Kind::integer ? std::to_string(node.number) : node.text;
   if (const auto found = std::ranges::find(words, word); found != words.end())
     return static_cast<std::size_t>(found - words.begin());
   if (node.kind == Node::Kind::text) {
@@ -102,7 +110,8 @@ void read_value(const Source& source, std::string& value) {
   if (source.node.kind != Node::Kind::text) return source.expected("a text");
   value = source.node.text;
   if (!source.limits.names_rule) return;
-  if (std::string problem = checkers::misspelt(value); !problem.empty()) source.complain(std::move(problem));
+  if (std::string problem = checkers::misspelt(value); !problem.empty())
+    source.complain(std::move(problem));
 }
 
 void read_value(const Source& source, bool& value) {
@@ -127,7 +136,8 @@ void read_value(const Source& source, std::uint64_t& value) {
 }
 
 void read_value(const Source& source, Duration& value) {
-  const auto duration = source.node.kind == Node::Kind::text ? parse_duration(source.node.text) : std::nullopt;
+  const auto duration =
+      source.node.kind == Node::Kind::text ? parse_duration(source.node.text) : std::nullopt;
   if (!duration) return source.expected("a duration such as \"250ms\" or \"1m30s\"");
   value = *duration;
   const auto text_of = [](std::int64_t limit) { return format_duration(Duration(limit)); };
@@ -137,14 +147,16 @@ void read_value(const Source& source, Duration& value) {
 void read_value(const Source& source, Ratio& value) {
   std::optional<Ratio> ratio;
   if (source.node.kind == Node::Kind::text) ratio = parse_ratio(source.node.text);
-  if (source.node.kind == Node::Kind::integer) ratio = parse_ratio(std::to_string(source.node.number));
+  if (source.node.kind == Node::Kind::integer)
+    ratio = parse_ratio(std::to_string(source.node.number));
   if (!ratio) return source.expected("a share such as \"1/200\" or \"0.5%\"");
   value = *ratio;
 }
 
 void read_value(const Source& source, ConfigText& value) {
   const Node& node = source.node;
-  if (node.kind != Node::Kind::text && node.kind != Node::Kind::integer && node.kind != Node::Kind::boolean)
+  if (node.kind != Node::Kind::text && node.kind != Node::Kind::integer &&
+      node.kind != Node::Kind::boolean)
     return source.expected("a text, an integer or a boolean");
   value.text = node.kind == Node::Kind::text ? node.text : value_text(node);
 }

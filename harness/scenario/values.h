@@ -1,6 +1,8 @@
-// The values of a scenario's file: how each C++ type is read from the document, and how it is written back.
+// The values of a scenario's file: how each C++ type is read from the document, and how it is
+// written back.
 //
-// Reading never stops at the first problem, so that a user sees all that is wrong in a file at once.
+// Reading never stops at the first problem, so that a user sees all that is wrong in a file at
+// once.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +34,8 @@ struct Limits {
   /// The shrinker does not reset the value to its default, because the value is a name, a size, a
   /// time or a check.
   bool fixed = false;
-  bool may_be_list = false;  // If true, the text may be written as an array of texts, which are joined with commas.
+  /// If true, the text may be written as an array of texts, which are joined with commas.
+  bool may_be_list = false;
 };
 
 inline constexpr Limits required{.required = true};
@@ -114,8 +117,8 @@ Node node_of(const ConfigText& value);
 
 class Fields;
 
-/// A struct that is a table of the file (fields.h). These come before the containers, which may hold such structs of any
-/// namespace.
+/// A struct that is a table of the file (fields.h). These come before the containers, which may
+/// hold such structs of any namespace.
 template <class T>
 concept Described = requires(Fields& fields, T& value) { describe(fields, value); };
 
@@ -129,7 +132,8 @@ template <class Enum>
 void read_value(const Source& source, Enum& value) {
   std::vector<std::string_view> words;
   for (const auto& [candidate, name] : names_of(value)) words.push_back(name);
-  if (const std::optional<std::size_t> index = source.one_of(words)) value = names_of(value)[*index].first;
+  if (const std::optional<std::size_t> index = source.one_of(words))
+    value = names_of(value)[*index].first;
 }
 
 template <class Enum>
@@ -145,7 +149,8 @@ void read_value(const Source& source, Range<T>& value) {
     value.high = value.low;
     return;
   }
-  if (source.node.items.size() != 2) return source.complain("expected one value, or two: [lowest, highest]");
+  if (source.node.items.size() != 2)
+    return source.complain("expected one value, or two: [lowest, highest]");
   read_value(source.item(0), value.low);
   read_value(source.item(1), value.high);
   if (source.problems.was_read(source.path) && value.low > value.high)
@@ -173,7 +178,8 @@ template <class T>
 void read_value(const Source& source, std::vector<T>& values) {
   if (!source.is_array()) return;
   values.clear();
-  for (std::size_t i = 0; i < source.node.items.size(); ++i) read_value(source.item(i), values.emplace_back());
+  for (std::size_t i = 0; i < source.node.items.size(); ++i)
+    read_value(source.item(i), values.emplace_back());
 }
 
 template <class T>

@@ -12,7 +12,9 @@ constexpr std::string_view test_heading = "test ";
 
 std::size_t count_tests(std::string_view text) {
   std::size_t count = 0;
-  for (std::size_t at = text.find("\ntest ", 1); at != std::string_view::npos; at = text.find("\ntest ", at + 1)) ++count;
+  for (std::size_t at = text.find("\ntest ", 1); at != std::string_view::npos;
+       at = text.find("\ntest ", at + 1))
+    ++count;
   return count;
 }
 
@@ -46,7 +48,8 @@ std::vector<Test::Line> Test::lines_of(std::string_view text) {
   return lines;
 }
 
-Test Test::sample(std::span<const File> files, std::span<const std::string> named, RandomStream& random) {
+Test Test::sample(std::span<const File> files, std::span<const std::string> named,
+                  RandomStream& random) {
   std::vector<std::pair<const File*, std::size_t>> all;
   for (const File& file : files) {
     const std::size_t count = std::ranges::count(named, file.name) > 0 ? count_tests(file.text) : 0;
@@ -74,16 +77,19 @@ Result<std::string> Test::expand(std::string_view text) const {
   std::string_view rest = text.substr(dollar + 1);
   const bool has_braces = rest.starts_with('{');
   const std::string_view inside = has_braces ? rest.substr(1, rest.find('}') - 1) : rest;
-  const std::string_view variable = inside.substr(0, inside.find_first_not_of("abcdefghijklmnopqrstuvwxyz_"));
+  const std::string_view variable =
+      inside.substr(0, inside.find_first_not_of("abcdefghijklmnopqrstuvwxyz_"));
   const auto found = variables.find(variable);
-  if (found == variables.end()) return Error(Errc::malformed, "there is no variable '" + std::string(variable) + "'");
+  if (found == variables.end())
+    return Error(Errc::malformed, "there is no variable '" + std::string(variable) + "'");
 
   std::string value = TRY(expand(found->second));
   if (has_braces && inside != variable) {
     const std::string_view term = inside.substr(variable.size());
     const auto base = integer_value<std::int64_t>(value);
     const auto added = integer_value<std::int64_t>(term.starts_with('+') ? term.substr(1) : term);
-    if (!base || !added) return Error(Errc::malformed, "'" + std::string(inside) + "' is not a sum of numbers");
+    if (!base || !added)
+      return Error(Errc::malformed, "'" + std::string(inside) + "' is not a sum of numbers");
     value = std::to_string(*base + *added);
   }
 
@@ -101,27 +107,33 @@ Result<std::optional<Step>> Test::read(const Line& line) {
   const std::string text = TRY(expand(line.text)) + " ";
   const std::size_t verb_end = text.find(' ');
   const std::size_t arrow = std::min({text.find(" => "), text.find(" ~> "), text.size() - 1});
-  return std::optional(Step{.location = std::string(file_) + ":" + std::to_string(line.number),
-                            .verb = text.substr(0, verb_end),
-                            .request = TRY(parse_fields(text.substr(verb_end, arrow - verb_end))),
-                            .pattern = with_errors(TRY(parse_fields(text.substr(std::min(arrow + 3, text.size()))))),
-                            .is_awaited = text.substr(arrow).starts_with(" ~> ")});
+  return std::optional(
+      Step{.location = std::string(file_) + ":" + std::to_string(line.number),
+           .verb = text.substr(0, verb_end),
+           .request = TRY(parse_fields(text.substr(verb_end, arrow - verb_end))),
+           .pattern = with_errors(TRY(parse_fields(text.substr(std::min(arrow + 3, text.size()))))),
+           .is_awaited = text.substr(arrow).starts_with(" ~> ")});
 }
 
 Result<std::optional<Step>> Test::next() {
   while (next_line_ < lines_.size()) {
     const Line& line = lines_[next_line_++];
     Result<std::optional<Step>> step = read(line);
-    if (!step) return Error(Errc::malformed, std::string(file_) + ":" + std::to_string(line.number) + ": " + step.error().detail);
+    if (!step)
+      return Error(Errc::malformed, std::string(file_) + ":" + std::to_string(line.number) + ": " +
+                                        step.error().detail);
     if (*step) return step;
   }
   return std::optional<Step>();
 }
 
-checkers::Finding Test::refusal(const Step& step, std::string_view client, std::string_view response) const {
-  return {.anomaly = std::string(step.is_awaited ? checkers::anomaly::never_happened : checkers::anomaly::wrong_response),
-          .sentence = "in the test '" + name + "' (" + step.location + "), " + std::string(client) + " sent " + step.verb + " " +
-                      shortened(to_string(step.request)) + ", expected " + shortened(to_string(step.pattern)) + ", and got " +
+checkers::Finding Test::refusal(const Step& step, std::string_view client,
+                                std::string_view response) const {
+  return {.anomaly = std::string(step.is_awaited ? checkers::anomaly::never_happened
+                                                 : checkers::anomaly::wrong_response),
+          .sentence = "in the test '" + name + "' (" + step.location + "), " + std::string(client) +
+                      " sent " + step.verb + " " + shortened(to_string(step.request)) +
+                      ", expected " + shortened(to_string(step.pattern)) + ", and got " +
                       shortened(std::string(response)),
           .variant = step.location};
 }
@@ -131,7 +143,8 @@ std::string problem_with(std::span<const File> files, std::span<const std::strin
   for (const File& file : files) known.append(known.empty() ? "" : ", ").append(file.name);
   if (named.empty()) return "expected some of the scripts " + known;
   for (const std::string& name : named) {
-    if (std::ranges::count(files, name, &File::name) == 0) return "there is no script '" + name + "'; there are " + known;
+    if (std::ranges::count(files, name, &File::name) == 0)
+      return "there is no script '" + name + "'; there are " + known;
   }
   return {};
 }

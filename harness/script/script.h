@@ -23,9 +23,9 @@ struct File {
 
 struct Step {
   std::string location;  // "topics:12"
-  std::string verb;  // The name of a request, or an instruction to the system's client.
+  std::string verb;      // The name of a request, or an instruction to the system's client.
   Value request;
-  Value pattern;            // Includes the field `errors`, which is [] unless the step names errors.
+  Value pattern;  // Includes the field `errors`, which is [] unless the step names errors.
   bool is_awaited = false;  // If true, the request is repeated until the response matches.
 };
 
@@ -33,14 +33,18 @@ struct Step {
 class Test {
  public:
   /// Picks a random test from the files listed in `named`. Requires: there is such a test.
-  static Test sample(std::span<const File> files, std::span<const std::string> named, RandomStream& random);
+  static Test sample(std::span<const File> files, std::span<const std::string> named,
+                     RandomStream& random);
 
   /// Returns: nothing after the last step. Errors: malformed, with the position in the script.
   Result<std::optional<Step>> next();
   /// Returns whether `response` is what `step` expects. The pattern's captures become variables.
-  bool accepts(const Step& step, const Value& response) { return matches(step.pattern, response, variables); }
+  bool accepts(const Step& step, const Value& response) {
+    return matches(step.pattern, response, variables);
+  }
   /// Returns the finding for a response that was not accepted.
-  checkers::Finding refusal(const Step& step, std::string_view client, std::string_view response) const;
+  checkers::Finding refusal(const Step& step, std::string_view client,
+                            std::string_view response) const;
 
   std::string name;
   Variables variables;

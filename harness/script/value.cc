@@ -32,7 +32,8 @@ class ValueParser {
   // Expands a dotted name, so that "a.b=1" becomes "a={b=1}".
   static Value named(std::string_view path, Value value) {
     const std::size_t dot = path.find('.');
-    if (dot != std::string_view::npos) value = {Kind::record, "", {named(path.substr(dot + 1), std::move(value))}};
+    if (dot != std::string_view::npos)
+      value = {Kind::record, "", {named(path.substr(dot + 1), std::move(value))}};
     value.name = path.substr(0, dot);
     return value;
   }
@@ -67,7 +68,8 @@ class ValueParser {
     if (take('[')) return items(Kind::list, ']');
     if (take('"')) return quoted();
     std::string text = word();
-    if (text.empty()) return Error(Errc::malformed, "expected a value at '" + std::string(rest_) + "'");
+    if (text.empty())
+      return Error(Errc::malformed, "expected a value at '" + std::string(rest_) + "'");
     return text == "null" ? Value{Kind::null} : Value::of(std::move(text));
   }
 
@@ -91,9 +93,11 @@ class ValueParser {
 };
 
 // Each pattern consumes the first item that it matches.
-bool matches_in_any_order(const std::vector<Value>& patterns, std::vector<Value> items, Variables& variables) {
+bool matches_in_any_order(const std::vector<Value>& patterns, std::vector<Value> items,
+                          Variables& variables) {
   for (const Value& pattern : patterns) {
-    const auto found = std::ranges::find_if(items, [&](const Value& item) { return matches(pattern, item, variables); });
+    const auto found = std::ranges::find_if(
+        items, [&](const Value& item) { return matches(pattern, item, variables); });
     if (found == items.end()) return false;
     items.erase(found);
   }
@@ -103,7 +107,9 @@ bool matches_in_any_order(const std::vector<Value>& patterns, std::vector<Value>
 std::string joined(const std::vector<Value>& items, std::string_view separator) {
   std::string text;
   for (const Value& item : items)
-    text.append(text.empty() ? "" : separator).append(item.name.empty() ? "" : item.name + "=").append(to_string(item));
+    text.append(text.empty() ? "" : separator)
+        .append(item.name.empty() ? "" : item.name + "=")
+        .append(to_string(item));
   return text;
 }
 
@@ -129,27 +135,35 @@ std::int64_t Value::number_of(std::string_view field, std::int64_t otherwise) co
   return integer_value<std::int64_t>(text_of(field)).value_or(otherwise);
 }
 
-std::vector<Value> Value::as_list() const { return kind == Kind::list ? items : std::vector{*this}; }
+std::vector<Value> Value::as_list() const {
+  return kind == Kind::list ? items : std::vector{*this};
+}
 
 void Value::add(std::string field, Value value) {
   value.name = std::move(field);
   items.push_back(std::move(value));
 }
 
-Result<Value> parse_fields(std::string_view text) { return ValueParser(text).items(Kind::record, '\0'); }
+Result<Value> parse_fields(std::string_view text) {
+  return ValueParser(text).items(Kind::record, '\0');
+}
 
 bool matches(const Value& pattern, const Value& value, Variables& variables) {
   const auto fits_value = [&](const Value& one) { return matches(one, value, variables); };
   switch (pattern.kind) {
     case Kind::any_of: return std::ranges::any_of(pattern.items, fits_value);
     case Kind::negation: return !fits_value(pattern.items.front());
-    case Kind::list: return value.kind == Kind::list && matches_in_any_order(pattern.items, value.items, variables);
+    case Kind::list:
+      return value.kind == Kind::list &&
+             matches_in_any_order(pattern.items, value.items, variables);
     case Kind::capture: variables[pattern.text] = to_string(value); return true;
     default: break;
   }
   if (value.kind == Kind::list)
-    return std::ranges::any_of(value.items, [&](const Value& item) { return matches(pattern, item, variables); });
-  return value.kind == pattern.kind && value.text == pattern.text && std::ranges::all_of(pattern.items, [&](const Value& field) {
+    return std::ranges::any_of(
+        value.items, [&](const Value& item) { return matches(pattern, item, variables); });
+  return value.kind == pattern.kind && value.text == pattern.text &&
+         std::ranges::all_of(pattern.items, [&](const Value& field) {
            const Value* const found = value.find(field.name);
            return found != nullptr && matches(field, *found, variables);
          });
@@ -165,7 +179,8 @@ std::string to_string(const Value& value) {
     case Kind::capture: return "?" + value.text;
     case Kind::text: break;
   }
-  const bool is_word = !value.text.empty() && value.text.find_first_of(" {}[]=|") == std::string::npos;
+  const bool is_word =
+      !value.text.empty() && value.text.find_first_of(" {}[]=|") == std::string::npos;
   return is_word ? value.text : '"' + value.text + '"';
 }
 

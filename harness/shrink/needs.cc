@@ -19,11 +19,14 @@ std::string node_text(const Topology& topology, const std::string& node) {
 
 std::string fault_text(const Topology& topology, const FaultSpec& fault) {
   const harness::FaultInfo& info = harness::info_of(fault.kind);
-  const bool is_cut = fault.kind == harness::FaultKind::partition;  // The word "partition" alone would suggest a topic partition.
+  // The word "partition" alone would suggest a topic partition.
+  const bool is_cut = fault.kind == harness::FaultKind::partition;
   std::string text = is_cut ? "network partition" : spoken(info.name);
-  const bool of_all = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
+  const bool of_all =
+      fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
   if (info.takes_peer) {
-    text += fmt::format(" between {} and {}", node_text(topology, fault.node), harness::peer_text(fault.peer));
+    text += fmt::format(" between {} and {}", node_text(topology, fault.node),
+                        harness::peer_text(fault.peer));
   } else if (!of_all) {
     text += " of " + node_text(topology, fault.node);
   }
@@ -47,7 +50,8 @@ std::vector<std::string> needs_of(const harness::Scenario& scenario) {
   const Topology topology = topology_of(scenario);
   std::vector<std::string> needs;
   for (const FaultSpec& fault : scenario.faults) needs.push_back(fault_text(topology, fault));
-  for (const Setting& setting : settings_of(scenario)) needs.push_back(setting_text(*scenario.system, setting));
+  for (const Setting& setting : settings_of(scenario))
+    needs.push_back(setting_text(*scenario.system, setting));
   for (std::string& need : scenario.system->needs(scenario)) needs.push_back(std::move(need));
   return needs;
 }

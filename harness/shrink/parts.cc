@@ -16,7 +16,8 @@ std::size_t count_faults(const Scenario& scenario) { return scenario.faults.size
 Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   std::vector<std::size_t> order(scenario.faults.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(scenario.faults[i].kind, i); });
+  std::ranges::sort(order, {},
+                    [&](std::size_t i) { return std::pair(scenario.faults[i].kind, i); });
   std::vector<bool> goes(out.size());
   for (std::size_t i = 0; i < out.size(); ++i) goes[order[i]] = out[i];
   erase_marked(scenario.faults, goes);
@@ -39,7 +40,8 @@ class SettingWalk {
   void walk(const std::string& owner, Node& table) {
     std::vector<Node::Entry> stay;
     for (Node::Entry& entry : table.entries) {
-      if (entry.value.is_fixed || stays(owner, entry.key, entry.value)) stay.push_back(std::move(entry));
+      if (entry.value.is_fixed || stays(owner, entry.key, entry.value))
+        stay.push_back(std::move(entry));
     }
     table.entries = std::move(stay);
   }
@@ -52,8 +54,8 @@ class SettingWalk {
       walk(owner.empty() ? key : owner + "." + key, value);
     } else if (has_tables(value)) {
       for (Node& item : value.items) {
-        const std::string name =
-            item.find("name") != nullptr ? item.find("name")->text : key;  // The name is copied, because walk() moves the entries.
+        // The name is copied, because walk() moves the entries.
+        const std::string name = item.find("name") != nullptr ? item.find("name")->text : key;
         walk(name, item);
       }
     } else if (value.is_list) {
@@ -93,7 +95,8 @@ Scenario without_settings(Scenario scenario, const std::vector<bool>& out) {
 }  // namespace
 
 std::vector<Division> divisions_of(const System& system) {
-  std::vector<Division> all{{"faults", count_faults, without_faults}, {"settings", count_settings, without_settings}};
+  std::vector<Division> all{{"faults", count_faults, without_faults},
+                            {"settings", count_settings, without_settings}};
   for (const Division& own : system.divisions()) all.push_back(own);
   all.push_back({"branches", count_branches, without_branches});
   return all;

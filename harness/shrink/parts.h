@@ -19,7 +19,9 @@ const Division* find_division(const std::vector<Division>& divisions, std::strin
 /// A key of a scenario whose value differs from the default. In a list, each item is a separate
 /// setting.
 struct Setting {
-  std::string owner;  // The owner is a table such as "cluster.config" or "network", or the name of a topic or client. It is empty for a top-level setting.
+  /// The owner is a table such as "cluster.config" or "network", or the name of a topic or client.
+  /// It is empty for a top-level setting.
+  std::string owner;
   std::string key;
   std::string value;  // The value without quotes.
 };

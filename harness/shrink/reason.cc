@@ -16,37 +16,49 @@ void add_once(std::vector<T>& all, T one) {
   if (std::ranges::find(all, one) == all.end()) all.push_back(std::move(one));
 }
 
-std::string list_of(const std::vector<std::string>& rules) { return fmt::format("{}", fmt::join(rules, ", ")); }
+std::string list_of(const std::vector<std::string>& rules) {
+  return fmt::format("{}", fmt::join(rules, ", "));
+}
 
 // Errors: not_found.
-Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect& expect, const std::string& wanted) {
+Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect& expect,
+                                const std::string& wanted) {
   if (!wanted.empty()) {
     if (outcome.has(wanted)) return wanted;
-    if (outcome.failed.empty()) return Error(Errc::not_found, "nothing fails, '" + wanted + "' neither");
+    if (outcome.failed.empty())
+      return Error(Errc::not_found, "nothing fails, '" + wanted + "' neither");
     const std::vector<std::string_view> known(outcome.failed.begin(), outcome.failed.end());
     const std::string_view closest = closest_word(wanted, known);
-    return Error(Errc::not_found, closest.empty()
-                                      ? fmt::format("'{}' does not fail; what fails is {}", wanted, list_of(outcome.failed))
-                                      : fmt::format("'{}' does not fail; did you mean '{}'?", wanted, closest));
+    return Error(
+        Errc::not_found,
+        closest.empty()
+            ? fmt::format("'{}' does not fail; what fails is {}", wanted, list_of(outcome.failed))
+            : fmt::format("'{}' does not fail; did you mean '{}'?", wanted, closest));
   }
 
   std::vector<std::string> rules = outcome.failed;
   std::erase(rules, checkers::anomaly::vacuous);
   if (rules.empty()) {
     return Error(Errc::not_found,
-                 outcome.failed.empty() ? "nothing fails" : "the run tested nothing, and a smaller one would prove less");
+                 outcome.failed.empty()
+                     ? "nothing fails"
+                     : "the run tested nothing, and a smaller one would prove less");
   }
 
   const auto is_expected = [&](const std::string& rule) { return expect.names(rule); };
   // A smaller run may break an invariant without losing data, so shrinking must preserve the loss.
-  const auto rank = [&](const std::string& rule) { return std::pair(is_expected(rule), !checkers::is_loss(rule)); };
+  const auto rank = [&](const std::string& rule) {
+    return std::pair(is_expected(rule), !checkers::is_loss(rule));
+  };
   const std::string& worst = *std::ranges::min_element(rules, {}, rank);
   return is_expected(worst) && outcome.has(expect.finding) ? expect.finding : worst;
 }
 
 }  // namespace
 
-bool RunOutcome::has(std::string_view rule) const { return std::ranges::find(failed, rule) != failed.end(); }
+bool RunOutcome::has(std::string_view rule) const {
+  return std::ranges::find(failed, rule) != failed.end();
+}
 
 RunOutcome outcome_of(const harness::RunResult& result) {
   RunOutcome outcome{.hash = result.hash, .impact = result.log.impact};
@@ -61,7 +73,9 @@ RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed)
   return outcome_of(harness::run_scenario(scenario, seed));
 }
 
-RunOutcome outcome_of_crash(std::string how) { return {.failed = {std::string(failure::crash)}, .crash = std::move(how)}; }
+RunOutcome outcome_of_crash(std::string how) {
+  return {.failed = {std::string(failure::crash)}, .crash = std::move(how)};
+}
 
 bool Signature::same_reason(const RunOutcome& other) const {
   if (!other.has(rule) || other.crash != first.crash) return false;
@@ -69,13 +83,17 @@ bool Signature::same_reason(const RunOutcome& other) const {
   return reason == first.reasons.end() || std::ranges::count(other.reasons, *reason) > 0;
 }
 
-bool Signature::matches(const RunOutcome& other) const { return same_reason(other) && first.has(other.failed.front()); }
-
-bool Signature::same_impact(const RunOutcome& other) const {
-  return checkers::is_loss(rule) ? std::ranges::any_of(other.failed, checkers::is_loss) : same_reason(other);
+bool Signature::matches(const RunOutcome& other) const {
+  return same_reason(other) && first.has(other.failed.front());
 }
 
-Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect, const std::string& wanted) {
+bool Signature::same_impact(const RunOutcome& other) const {
+  return checkers::is_loss(rule) ? std::ranges::any_of(other.failed, checkers::is_loss)
+                                 : same_reason(other);
+}
+
+Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect,
+                               const std::string& wanted) {
   std::string rule = TRY(choose_rule(outcome, expect, wanted));
   return Signature{std::move(rule), outcome};
 }

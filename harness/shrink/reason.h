@@ -38,7 +38,7 @@ struct RunOutcome {
   std::vector<std::string> failed{};
   std::uint64_t hash = 0;         // A hash of everything that happened.
   std::vector<Reason> reasons{};  // The reasons of the run's findings, each listed once.
-  std::string crash{};            // How the run's process died. After a crash, no other rule is listed.
+  std::string crash{};  // How the run's process died. After a crash, no other rule is listed.
   checkers::Impact impact{};
 
   bool has(std::string_view rule) const;
@@ -63,8 +63,10 @@ struct Signature {
   bool same_reason(const RunOutcome& other) const;
 };
 
-/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not name: the first loss, or else
-/// the first finding. Without such findings it takes the rule that `expect` names. Errors: not_found.
-Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect, const std::string& wanted);
+/// `wanted` names the rule. If it is empty, the function prefers findings that `expect` does not
+/// name: the first loss, or else the first finding. Without such findings it takes the rule that
+/// `expect` names. Errors: not_found.
+Result<Signature> signature_of(const RunOutcome& outcome, const harness::Expect& expect,
+                               const std::string& wanted);
 
 }  // namespace faultline::harness

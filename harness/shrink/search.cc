@@ -37,10 +37,12 @@ constexpr std::size_t last_faults = 8;
 constexpr std::uint64_t walk_seeds = 10'000;
 
 bool is_allowed(const Scenario& smaller, const Scenario& scenario, std::string_view rule = {}) {
-  return harness::problems_of(smaller).empty() && scenario.system->may_shrink_to(smaller, scenario, rule);
+  return harness::problems_of(smaller).empty() &&
+         scenario.system->may_shrink_to(smaller, scenario, rule);
 }
 
-Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin, std::size_t chunk) {
+Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin,
+                       std::size_t chunk) {
   std::vector<bool> out(division.count(scenario));
   for (std::size_t i = begin; i < std::min(begin + chunk, out.size()); ++i) out[i] = true;
   return division.without(scenario, out);
@@ -48,7 +50,8 @@ Scenario without_chunk(const Division& division, const Scenario& scenario, std::
 
 class Search {
  public:
-  Search(const Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing, const SearchOptions& options)
+  Search(const Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
+         const SearchOptions& options)
       : first_(scenario), first_failing_(first_failing), options_(options), first_seed_(seed) {
     best_.scenario = scenario;
     best_.seed = seed;
@@ -77,7 +80,8 @@ class Search {
     leave_out(divisions_.front());
     const std::size_t left = best_.scenario.faults.size();
     if (left < 2) return;
-    best_.tries = std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
+    best_.tries =
+        std::min(options_.max_tries, std::max<std::uint64_t>(runs_for_fewer_faults / left, 4));
     leave_out(divisions_.front());
     while (leave_out_stretch()) leave_out(divisions_.front());
     best_.tries = 1;
@@ -111,9 +115,11 @@ class Search {
   // Runs the random walk of harness/shrink/walk.h. The walk comes before the shortening of times,
   // because shorter times make a rare failure rarer.
   void walk() {
-    if (options_.max_tries == 1 || walk_runs_max() == 0 || fails_with_new_seeds(best_.scenario)) return;
+    if (options_.max_tries == 1 || walk_runs_max() == 0 || fails_with_new_seeds(best_.scenario))
+      return;
     end_sooner();
-    if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);  // Fewer clients make the runs faster.
+    // Fewer clients make the runs faster.
+    if (const Division* clients = find_division(divisions_, "clients")) leave_out(*clients);
 
     turn_to("faults, at other times", 1);
     RandomStream random = RandomSource(first_seed_).stream("shrink: walk");
@@ -127,7 +133,8 @@ class Search {
         scenario = wandered(here, first_, random);
         // The old seed repeats the failing run up to the first change. That helps to remove a
         // fault, but does not show that the scenario fails often.
-        const bool keeps_seed = scenario.faults.size() < here.faults.size() && random.chance({1, 2});
+        const bool keeps_seed =
+            scenario.faults.size() < here.faults.size() && random.chance({1, 2});
         if (is_allowed(scenario, first_, options_.rule))
           candidates.push_back({&scenario, keeps_seed ? seed : new_seed(random.below(walk_seeds))});
       }
@@ -160,7 +167,8 @@ class Search {
       leave_out(divisions_.front());
       // There are many times to try, and they depend mostly on the faults, so they are shortened
       // only when the fault count has changed. This step makes all later runs shorter.
-      if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) != best_.scenario.faults.size()) {
+      if (std::exchange(faults_when_timed_, best_.scenario.faults.size()) !=
+          best_.scenario.faults.size()) {
         end_sooner();
         shorten_times();
       }
@@ -181,7 +189,8 @@ class Search {
       std::vector<Scenario> sooner;
       for (int i = 1; i < duration_parts; ++i) {
         const Duration end = best_.scenario.duration * i / duration_parts;
-        sooner.push_back(ending_at(best_.scenario, std::chrono::ceil<std::chrono::milliseconds>(end)));
+        sooner.push_back(
+            ending_at(best_.scenario, std::chrono::ceil<std::chrono::milliseconds>(end)));
       }
       if (!step(std::move(sooner))) return;
     }
@@ -190,7 +199,8 @@ class Search {
   void leave_out(const Division& division) {
     turn_to(division.name, options_.max_tries);
     std::size_t chunk = division.count(best_.scenario);
-    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));  // Large chunks have already been tried.
+    // Large chunks have already been tried.
+    if (tries_ > 1) chunk = std::min(chunk, std::max<std::size_t>(chunk / 4, 1));
     std::size_t next = 0;  // The index at which to continue after a chunk is removed.
     while (chunk > 0) {
       if (const std::optional<std::size_t> gone = leave_out_chunk(division, chunk, next)) {
@@ -203,15 +213,18 @@ class Search {
   }
 
   // Tries to remove a chunk. Returns the index of the first part of the removed chunk.
-  std::optional<std::size_t> leave_out_chunk(const Division& division, std::size_t chunk, std::size_t next) {
+  std::optional<std::size_t> leave_out_chunk(const Division& division, std::size_t chunk,
+                                             std::size_t next) {
     const std::size_t count = division.count(best_.scenario);
     std::vector<std::size_t> begins;
     for (std::size_t begin = 0; begin < count; begin += chunk) begins.push_back(begin);
     std::ranges::rotate(begins, std::ranges::lower_bound(begins, next));
     for (std::size_t done = 0; done < begins.size(); done += max_batch) {
-      const std::span<const std::size_t> batch = std::span(begins).subspan(done, std::min(max_batch, begins.size() - done));
+      const std::span<const std::size_t> batch =
+          std::span(begins).subspan(done, std::min(max_batch, begins.size() - done));
       std::vector<Scenario> smaller;
-      for (const std::size_t begin : batch) smaller.push_back(without_chunk(division, best_.scenario, begin, chunk));
+      for (const std::size_t begin : batch)
+        smaller.push_back(without_chunk(division, best_.scenario, begin, chunk));
       if (const std::optional<std::size_t> taken = step(std::move(smaller))) return batch[*taken];
     }
     return std::nullopt;
@@ -239,7 +252,8 @@ class Search {
         go_on_with(std::move(smaller[found->position]), found->seed);
         return true;
       }
-      smaller.erase(smaller.begin(), smaller.begin() + static_cast<std::ptrdiff_t>(found->position) + 1);
+      smaller.erase(smaller.begin(),
+                    smaller.begin() + static_cast<std::ptrdiff_t>(found->position) + 1);
     }
     return false;
   }
@@ -295,9 +309,12 @@ class Search {
       if (!failing) break;
 
       const Candidate found = candidates[*failing];
-      if (options_.same_cause(found)) return Found{.position = position_of(found), .seed = found.seed};
-      candidates.erase(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
-      std::erase_if(candidates, [&](const Candidate& other) { return other.scenario == found.scenario; });
+      if (options_.same_cause(found))
+        return Found{.position = position_of(found), .seed = found.seed};
+      candidates.erase(candidates.begin(),
+                       candidates.begin() + static_cast<std::ptrdiff_t>(*failing));
+      std::erase_if(candidates,
+                    [&](const Candidate& other) { return other.scenario == found.scenario; });
     }
     return std::nullopt;
   }
@@ -317,7 +334,8 @@ class Search {
     std::uint64_t tries = 0;
     for (int i = 0; i < measured_failures && tries < options_.max_tries; ++i) {
       std::vector<Candidate> candidates;
-      for (std::uint64_t next = tries; next < options_.max_tries; ++next) candidates.push_back({&best_.scenario, new_seed(next)});
+      for (std::uint64_t next = tries; next < options_.max_tries; ++next)
+        candidates.push_back({&best_.scenario, new_seed(next)});
       const std::optional<std::size_t> failing = first_failing_(candidates);
       if (!failing) return options_.max_tries;
       tries += *failing + 1;
@@ -335,9 +353,13 @@ class Search {
 
   // Returns a seed that is not in seeds(). Those seeds are biased, because the search chose them
   // for making a scenario fail.
-  std::uint64_t new_seed(std::uint64_t number) const { return first_seed_ + options_.max_tries + 1 + number; }
+  std::uint64_t new_seed(std::uint64_t number) const {
+    return first_seed_ + options_.max_tries + 1 + number;
+  }
 
-  static std::uint64_t name_of(const Scenario& scenario) { return hash_text(harness::write_scenario(scenario)); }
+  static std::uint64_t name_of(const Scenario& scenario) {
+    return hash_text(harness::write_scenario(scenario));
+  }
 
   // Constant after construction.
   const Scenario& first_;
@@ -350,8 +372,9 @@ class Search {
   std::uint64_t steps_ = 0;
   std::optional<std::size_t> faults_when_timed_;
   std::uint64_t tries_ = 1;  // The number of seeds per scenario in the current stage.
-  std::string_view what_;  // The name of the part that the current stage shrinks.
-  std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;  // The pairs (scenario hash, seed) that are known not to fail.
+  std::string_view what_;    // The name of the part that the current stage shrinks.
+  // The pairs (scenario hash, seed) that are known not to fail.
+  std::set<std::pair<std::uint64_t, std::uint64_t>> passed_;
 };
 
 }  // namespace
@@ -365,7 +388,8 @@ std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   for (const Division& division : divisions_of(*scenario.system)) {
     const std::size_t count = division.count(scenario);
     for (std::size_t chunk = count; chunk > 0; chunk /= 2) {
-      for (std::size_t begin = 0; begin < count; begin += chunk) add(without_chunk(division, scenario, begin, chunk));
+      for (std::size_t begin = 0; begin < count; begin += chunk)
+        add(without_chunk(division, scenario, begin, chunk));
     }
   }
 
@@ -380,8 +404,8 @@ std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   return smaller;
 }
 
-Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
-                       const SearchOptions& options) {
+Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed,
+                       const FirstFailing& first_failing, const SearchOptions& options) {
   return Search(scenario, seed, first_failing, options).run();
 }
 

@@ -32,25 +32,27 @@ struct SearchOptions {
   std::function<bool()> stop = [] { return false; };
   /// Called with the smallest failing scenario so far, and with the part that is being reduced,
   /// such as "faults".
-  std::function<void(const harness::Scenario& smallest, std::string_view what)> on_search = [](const auto&, auto) {};
+  std::function<void(const harness::Scenario& smallest, std::string_view what)> on_search =
+      [](const auto&, auto) {};
   /// Called for a smaller scenario that fails, before the search continues with it.
   std::function<bool(const Candidate& smaller)> same_cause = [](const Candidate&) { return true; };
 };
 
 /// Runs the candidates, which are all valid scenarios. Returns: the index of the first that fails
 /// in the wanted way; nothing if none does, or if the search must stop.
-using FirstFailing = std::function<std::optional<std::size_t>(std::span<const Candidate> candidates)>;
+using FirstFailing =
+    std::function<std::optional<std::size_t>(std::span<const Candidate> candidates)>;
 
 struct Smallest {
   harness::Scenario scenario;
   std::uint64_t seed = 0;   // The seed with which the scenario fails.
   std::uint64_t tries = 1;  // The number of seeds with which each smaller scenario was run.
-  bool minimal = false;     // True if no single part can be removed. False if the search was stopped.
+  bool minimal = false;  // True if no single part can be removed. False if the search was stopped.
 };
 
 /// Requires: `scenario` was sampled (harness/scenario/sampling.h), and fails under `seed`.
-Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed, const FirstFailing& first_failing,
-                       const SearchOptions& options);
+Smallest find_smallest(const harness::Scenario& scenario, std::uint64_t seed,
+                       const FirstFailing& first_failing, const SearchOptions& options);
 
 /// Returns the valid scenarios that are one step smaller, with the largest reductions first.
 /// Another library can use them for its own search. Requires: `scenario` was sampled.

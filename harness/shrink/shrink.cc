@@ -20,9 +20,12 @@ class ShrinkRuns {
 
   /// Returns all failures of a run. Errors: cancelled; resource_exhausted if no process could be
   /// started.
-  Result<RunOutcome> failures_of(const Candidate& run, bool twice, const std::function<bool()>& stop) {
+  Result<RunOutcome> failures_of(const Candidate& run, bool twice,
+                                 const std::function<bool()>& stop) {
     std::optional<RunOutcome> found;
-    run_all(std::span(&run, 1), twice, [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, stop);
+    run_all(
+        std::span(&run, 1), twice,
+        [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, stop);
     if (found) return *std::move(found);
     if (stop()) return Error(Errc::cancelled, "stopped before the first run had ended");
     return Error(Errc::resource_exhausted, "no process could be started");
@@ -67,7 +70,8 @@ class ShrinkRuns {
   std::uint64_t count() const { return progress_.runs; }
 
  private:
-  void run_all(std::span<const Candidate> runs, bool twice, const std::function<void(std::size_t index, RunOutcome)>& take,
+  void run_all(std::span<const Candidate> runs, bool twice,
+               const std::function<void(std::size_t index, RunOutcome)>& take,
                const std::function<bool()>& enough) {
     const auto ended = [&](std::size_t index, const RunOutcome& outcome) {
       ++progress_.runs;
@@ -75,11 +79,14 @@ class ShrinkRuns {
     };
     const auto run = [&](const harness::Scenario& scenario, std::uint64_t seed) {
       RunOutcome outcome = options_.run(scenario, seed);
-      if (twice && options_.run(scenario, seed).hash != outcome.hash) outcome.failed.emplace_back(failure::not_deterministic);
+      if (twice && options_.run(scenario, seed).hash != outcome.hash)
+        outcome.failed.emplace_back(failure::not_deterministic);
       return outcome;
     };
     run_candidates(runs, options_.jobs, run,
-                   {.on_outcome = ended, .on_tick = [&] { options_.on_progress(progress_); }, .enough = enough});
+                   {.on_outcome = ended,
+                    .on_tick = [&] { options_.on_progress(progress_); },
+                    .enough = enough});
   }
 
   const ShrinkOptions& options_;
@@ -92,7 +99,8 @@ class ShrinkRuns {
 harness::Scenario tidied(harness::Scenario scenario) {
   scenario.system->drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
-    const bool samples = fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
+    const bool samples =
+        fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
     if (!samples) fault.id.clear();
   }
   return scenario;
@@ -113,10 +121,14 @@ harness::Scenario with_no_fault(harness::Scenario scenario) {
 // A change that makes the original run pass must also make each smaller run pass. For example, a
 // run with too few producers also misses a throughput bound, but that differs from the failure that
 // a fault caused. A safety rule cannot be violated by doing less.
-std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed, ShrinkRuns& runs) {
+std::vector<Remedy> remedies_of(const harness::Scenario& scenario, std::uint64_t seed,
+                                ShrinkRuns& runs) {
   std::vector<Remedy> remedies{with_no_mistake};
-  if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate) remedies.push_back(with_no_fault);
-  std::erase_if(remedies, [&](Remedy remedy) { return remedy(scenario) == scenario || runs.fails(remedy(scenario), seed); });
+  if (runs.rule() == checkers::anomaly::property_broken || runs.rule() == failure::predicate)
+    remedies.push_back(with_no_fault);
+  std::erase_if(remedies, [&](Remedy remedy) {
+    return remedy(scenario) == scenario || runs.fails(remedy(scenario), seed);
+  });
   return remedies;
 }
 
@@ -139,7 +151,8 @@ void excuse_vacuity(harness::Scenario& scenario) {
 
 }  // namespace
 
-Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options) {
+Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
+                      const ShrinkOptions& options) {
   ShrinkRuns runs(options);
   harness::Scenario sampled = harness::sample(scenario, seed).scenario;
   sampled.expect = {};
@@ -150,20 +163,25 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, con
   const bool still_fails = runs.fails(tidy, seed);
   const std::vector<Remedy> remedies = remedies_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
-    const auto helps = [&](Remedy remedy) { return !runs.fails(remedy(*smaller.scenario), smaller.seed); };
+    const auto helps = [&](Remedy remedy) {
+      return !runs.fails(remedy(*smaller.scenario), smaller.seed);
+    };
     return std::ranges::all_of(remedies, helps) && !options.stop();
   };
   Smallest smallest = find_smallest(
-      still_fails ? tidy : sampled, seed, [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
+      still_fails ? tidy : sampled, seed,
+      [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
       {.max_tries = options.max_tries,
        .rule = runs.rule(),
        .stop = options.stop,
-       .on_search = [&](const harness::Scenario& smaller, std::string_view what) { runs.show(smaller, what); },
+       .on_search = [&](const harness::Scenario& smaller,
+                        std::string_view what) { runs.show(smaller, what); },
        .same_cause = same_cause});
 
   // Runs the result again, because the search has used other seeds since, and the accompanying
   // findings differ for each seed. This is a single run, so a signal does not interrupt it.
-  const RunOutcome left = TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
+  const RunOutcome left =
+      TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
   Shrunk shrunk;
   shrunk.needs = needs_of(smallest.scenario);
   shrunk.scenario = std::move(smallest.scenario);

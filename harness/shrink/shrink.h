@@ -44,9 +44,11 @@ struct Shrunk {
   harness::Scenario scenario;
   /// The seed with which the scenario fails. It may differ from the original seed.
   std::uint64_t seed = 0;
-  std::string rule;                // The rule that fails.
+  std::string rule;   // The rule that fails.
   std::string crash;  // The description of the crash, if the failure is a process crash.
-  std::vector<std::string> needs;  // The conditions that the failure needs, such as "power loss of broker-1 at 5.3 s" or "min.insync.replicas=1".
+  /// The conditions that the failure needs, such as "power loss of broker-1 at 5.3 s" or
+  /// "min.insync.replicas=1".
+  std::vector<std::string> needs;
   /// True if nothing in `needs` can be removed. False if the search was stopped.
   bool minimal = false;
   std::uint64_t tries = 0;  // The number of seeds with which each smaller scenario was run.
@@ -57,7 +59,9 @@ struct Shrunk {
 };
 
 /// Requires: problems_of(scenario) is empty.
-/// Errors: not_found: the run does not fail, or not by that rule; resource_exhausted: no process could be started.
-Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed, const ShrinkOptions& options);
+/// Errors: not_found: the run does not fail, or not by that rule; resource_exhausted: no process
+/// could be started.
+Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
+                      const ShrinkOptions& options);
 
 }  // namespace faultline::harness

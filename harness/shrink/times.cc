@@ -11,8 +11,8 @@ namespace {
 
 using harness::FaultParameters;
 
-constexpr std::array stated_times{&FaultParameters::delay, &FaultParameters::lasts, &FaultParameters::restart_after,
-                                  &FaultParameters::latency};
+constexpr std::array stated_times{&FaultParameters::delay, &FaultParameters::lasts,
+                                  &FaultParameters::restart_after, &FaultParameters::latency};
 
 constexpr Duration shortest_duration = 1ms;  // A scenario file cannot have a shorter duration.
 
@@ -20,14 +20,15 @@ constexpr Duration shortest_duration = 1ms;  // A scenario file cannot have a sh
 template <class Change>
 void change_times(harness::Scenario& scenario, Change change) {
   Duration before{};  // The old time of the previous fault.
-  Duration now{};  // The new time of the previous fault.
+  Duration now{};     // The new time of the previous fault.
   for (harness::FaultSpec& fault : scenario.faults) {
     const Duration pause = fault.at.low - before;
     before = fault.at.low;
     now += change(pause);
     fault.at = {now, now};
   }
-  scenario.duration = std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
+  scenario.duration =
+      std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
   for (harness::FaultSpec& fault : scenario.faults) {
     for (const auto member : stated_times) {
       std::optional<harness::Range<Duration>>& time = fault.*member;
@@ -39,7 +40,8 @@ void change_times(harness::Scenario& scenario, Change change) {
 }
 
 void drop_late_branches(harness::Scenario& scenario) {
-  std::erase_if(scenario.branches, [&](const harness::Branch& branch) { return branch.at > scenario.duration; });
+  std::erase_if(scenario.branches,
+                [&](const harness::Branch& branch) { return branch.at > scenario.duration; });
 }
 
 // Rounds `time` down to `digits` significant digits.
@@ -73,8 +75,9 @@ harness::Scenario with_times(harness::Scenario scenario, const std::vector<Durat
 
 std::vector<Duration> shorter_than(Duration time) {
   std::vector<Duration> shorter;
-  for (const Duration one : {Duration{}, cut_to_digits(time / 10, 1), cut_to_digits(time / 2, 1), cut_to_digits(time, 1),
-                             cut_to_digits(time, 2), cut_to_digits(time, 3), cut_to_digits(time, 4)}) {
+  for (const Duration one :
+       {Duration{}, cut_to_digits(time / 10, 1), cut_to_digits(time / 2, 1), cut_to_digits(time, 1),
+        cut_to_digits(time, 2), cut_to_digits(time, 3), cut_to_digits(time, 4)}) {
     const bool is_new = std::ranges::find(shorter, one) == shorter.end();
     // Below one millisecond, only zero counts as a simpler value.
     const bool is_simple = one == Duration{} || one >= 1ms;
@@ -85,17 +88,20 @@ std::vector<Duration> shorter_than(Duration time) {
 
 harness::Scenario ending_at(harness::Scenario scenario, Duration end) {
   scenario.duration = std::max<Duration>(end, shortest_duration);
-  std::erase_if(scenario.faults, [&](const harness::FaultSpec& fault) { return fault.at.low > end; });
+  std::erase_if(scenario.faults,
+                [&](const harness::FaultSpec& fault) { return fault.at.low > end; });
   drop_late_branches(scenario);
   return scenario;
 }
 
-harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first, std::size_t count) {
+harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first,
+                                  std::size_t count) {
   ENSURE(first + count < scenario.faults.size());
   const auto begin = scenario.faults.begin() + static_cast<std::ptrdiff_t>(first);
   const auto end = begin + static_cast<std::ptrdiff_t>(count);
   const Duration saved = end->at.low - begin->at.low;
-  for (auto later = end; later != scenario.faults.end(); ++later) later->at.low = later->at.high -= saved;
+  for (auto later = end; later != scenario.faults.end(); ++later)
+    later->at.low = later->at.high -= saved;
   scenario.faults.erase(begin, end);
   scenario.duration = std::max(scenario.duration - saved, shortest_duration);
   drop_late_branches(scenario);

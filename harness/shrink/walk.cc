@@ -12,14 +12,17 @@ namespace {
 // Shifts `time` by a random amount. Each order of magnitude of the shift is equally likely.
 Duration nudged(Duration time, Duration scale, RandomStream& random) {
   const Duration reach = scale / (std::int64_t{1} << random.between(1, 6));
-  return std::chrono::abs(time + std::chrono::round<std::chrono::milliseconds>(random.between(-reach, reach)));
+  return std::chrono::abs(
+      time + std::chrono::round<std::chrono::milliseconds>(random.between(-reach, reach)));
 }
 
 void move_fault(harness::Scenario& scenario, std::size_t index, RandomStream& random) {
   harness::FaultSpec fault = std::move(scenario.faults[index]);
   scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(index));
-  fault.at.low = fault.at.high = std::min(nudged(fault.at.low, scenario.duration, random), scenario.duration);
-  const auto later = std::ranges::find_if(scenario.faults, [&](const auto& other) { return other.at.low > fault.at.low; });
+  fault.at.low = fault.at.high =
+      std::min(nudged(fault.at.low, scenario.duration, random), scenario.duration);
+  const auto later = std::ranges::find_if(
+      scenario.faults, [&](const auto& other) { return other.at.low > fault.at.low; });
   scenario.faults.insert(later, std::move(fault));
 }
 
@@ -27,11 +30,13 @@ void move_fault(harness::Scenario& scenario, std::size_t index, RandomStream& ra
 void change_pause(harness::Scenario& scenario, Duration longest_duration, RandomStream& random) {
   std::vector<Duration> times = times_of(scenario);
   Duration& pause = times[random.below(scenario.faults.size() + 1)];
-  pause = std::min(nudged(pause, scenario.duration, random), pause + longest_duration - scenario.duration);
+  pause = std::min(nudged(pause, scenario.duration, random),
+                   pause + longest_duration - scenario.duration);
   scenario = with_times(std::move(scenario), times);
 }
 
-void exchange_fault(harness::FaultSpec& fault, std::vector<harness::FaultSpec> others, RandomStream& random) {
+void exchange_fault(harness::FaultSpec& fault, std::vector<harness::FaultSpec> others,
+                    RandomStream& random) {
   std::erase_if(others, [&](const harness::FaultSpec& other) { return other.kind != fault.kind; });
   harness::FaultSpec other = others[random.below(others.size())];
   other.at = fault.at;
@@ -50,7 +55,8 @@ void drop_fault(harness::Scenario& scenario, RandomStream& random) {
 
 }  // namespace
 
-harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first, RandomStream& random) {
+harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first,
+                           RandomStream& random) {
   for (std::int64_t changes = random.between(1, 3); changes > 0; --changes) {
     const std::size_t index = random.below(scenario.faults.size());
     switch (random.below(3)) {

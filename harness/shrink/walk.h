@@ -1,4 +1,5 @@
-// The steps of a random walk among schedules of faults, for failures that are too rare for delta debugging.
+// The steps of a random walk among schedules of faults, for failures that are too rare for delta
+// debugging.
 //
 // Such a failure depends so closely on one seed that no fault can be removed. The walk changes the
 // schedule a little, runs it with a new seed, and keeps the change only if the run fails. The walk
@@ -14,6 +15,7 @@ namespace faultline::harness {
 /// `first`, and often with fewer faults. No fault is harsher than the faults of `first`, and the
 /// workload is not longer. Requires: both scenarios were sampled; `scenario` has at least three
 /// faults.
-harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first, RandomStream& random);
+harness::Scenario wandered(harness::Scenario scenario, const harness::Scenario& first,
+                           RandomStream& random);
 
 }  // namespace faultline::harness

@@ -36,7 +36,8 @@ class ChainMaker {
     of_safety_ = rule != nullptr && rule->severity == checkers::Severity::safety;
     if (violation.offset) followed_ = {*violation.offset};
     for (const RunEvent& event : events) {
-      if (event.because_of && violation.offset && event.offsets == std::vector{*violation.offset} && shares_subject(event))
+      if (event.because_of && violation.offset && event.offsets == std::vector{*violation.offset} &&
+          shares_subject(event))
         followed_.insert(*event.because_of);
     }
     gather(events);
@@ -49,8 +50,11 @@ class ChainMaker {
     const std::size_t least = least_reactions + (tells_witness() ? 0 : chosen_.size() / 2);
     choose(Weight::alarming, chosen_.size() + most_alarming, links_.size());
     // Once the subject has been affected, its later events are only consequences.
-    const bool affected = of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
-    const std::size_t end = affected && links_[*chosen_.rbegin()].event.at >= pivot_ ? *chosen_.rbegin() : links_.size();
+    const bool affected =
+        of_safety_ && !violation_.subjects.empty() && !tells_witness() && !chosen_.empty();
+    const std::size_t end = affected && links_[*chosen_.rbegin()].event.at >= pivot_
+                                ? *chosen_.rbegin()
+                                : links_.size();
     choose(Weight::notable, std::max(most_reactions, chosen_.size() + notable_beside_trail), end);
     choose(Weight::routine, of_safety_ ? least : most_reactions - 1, end);
     choose_messages();
@@ -75,24 +79,32 @@ class ChainMaker {
   using Role = RunEvent::Role;
   struct Link {
     RunEvent event;
-    bool on_trail = false;  // Whether the event concerns exactly the item, transaction or operation of the violation.
+    // Whether the event concerns exactly the item, transaction or operation of the violation.
+    bool on_trail = false;
     std::vector<std::string> nodes{};  // All nodes that had the same event at that instant.
   };
 
-  static std::string first_name(const std::vector<Subject>& subjects) { return subjects.empty() ? "" : subjects[0].plain_name(); }
-  static bool is_message(const RunEvent& event) { return event.role == Role::late_request || event.role == Role::lost_response; }
+  static std::string first_name(const std::vector<Subject>& subjects) {
+    return subjects.empty() ? "" : subjects[0].plain_name();
+  }
+  static bool is_message(const RunEvent& event) {
+    return event.role == Role::late_request || event.role == Role::lost_response;
+  }
   bool tells_witness() const { return !violation_.witness.empty(); }
   Duration distance(const RunEvent& event) const {
     return event.at <= pivot_ ? pivot_ - event.at : (event.at - pivot_) * later_penalty;
   }
 
   bool shares_subject(const RunEvent& event) const {
-    return std::ranges::any_of(violation_.subjects, [&](const Subject& subject) { return event.is_about(subject); });
+    return std::ranges::any_of(violation_.subjects,
+                               [&](const Subject& subject) { return event.is_about(subject); });
   }
 
   bool is_on_trail(const RunEvent& event) const {
     if (event.role == Role::step)
-      return shares_subject(event) && std::ranges::any_of(event.offsets, [&](auto offset) { return followed_.contains(offset); });
+      return shares_subject(event) && std::ranges::any_of(event.offsets, [&](auto offset) {
+               return followed_.contains(offset);
+             });
     return std::ranges::any_of(violation_.spans, [&](const WitnessSpan& span) {
       return span.from < event.at && event.at <= span.until && event.is_about(span.subject);
     });
@@ -103,7 +115,8 @@ class ChainMaker {
     if (event.role == Role::fault || is_message(event) || event.subjects.empty()) return true;
     if (violation_.interests.empty()) return violation_.subjects.empty() || shares_subject(event);
     return std::ranges::any_of(violation_.interests, [&](const Interest& interest) {
-      return (event.weight >= interest.least || event.role == Role::circumstance) && event.is_about(interest.subject);
+      return (event.weight >= interest.least || event.role == Role::circumstance) &&
+             event.is_about(interest.subject);
     });
   }
 
@@ -119,17 +132,21 @@ class ChainMaker {
       }
 
       Link link{event, on_trail};
-      if (event.role == Role::fault) link.event.text += std::exchange(circumstances[{event.at, event.node}], {});
+      if (event.role == Role::fault)
+        link.event.text += std::exchange(circumstances[{event.at, event.node}], {});
       // Several nodes that do the same at one instant share a line.
-      if (links_.empty() || links_.back().event.at != event.at || links_.back().event.text != link.event.text)
+      if (links_.empty() || links_.back().event.at != event.at ||
+          links_.back().event.text != link.event.text)
         links_.push_back(std::move(link));
       std::vector<std::string>& nodes = links_.back().nodes;
-      if (!event.node.empty() && std::ranges::count(nodes, event.node) == 0) nodes.push_back(event.node);
+      if (!event.node.empty() && std::ranges::count(nodes, event.node) == 0)
+        nodes.push_back(event.node);
     }
 
     for (const RunEvent& operation : violation_.witness) {
       if (operation.at > violation_.at) continue;
-      const auto iterator = std::ranges::upper_bound(links_, operation.at, {}, [](const Link& link) { return link.event.at; });
+      const auto iterator = std::ranges::upper_bound(
+          links_, operation.at, {}, [](const Link& link) { return link.event.at; });
       links_.insert(iterator, {operation, true, {operation.node}})->event.role = Role::step;
     }
   }
@@ -141,7 +158,8 @@ class ChainMaker {
     Time alarm = from;
     for (const Link& link : links_) {
       // A lack of progress is noticed only at the deadline, long after its cause.
-      if (!of_safety_ && from == violation_.at && link.event.role == Role::fault) alarm = link.event.at;
+      if (!of_safety_ && from == violation_.at && link.event.role == Role::fault)
+        alarm = link.event.at;
     }
     for (const Link& link : links_) {
       if (link.event.weight != Weight::alarming) continue;
@@ -156,25 +174,35 @@ class ChainMaker {
   void choose_trail() {
     std::set<std::pair<std::string, std::string>> told;
     for (const bool steps : {true, false}) {
-      for (std::size_t index = 0; index < links_.size() && chosen_.size() < most_of_trail; ++index) {
+      for (std::size_t index = 0; index < links_.size() && chosen_.size() < most_of_trail;
+           ++index) {
         const RunEvent& event = links_[index].event;
-        if (!links_[index].on_trail || is_message(event) || (event.role == Role::step) != steps) continue;
+        if (!links_[index].on_trail || is_message(event) || (event.role == Role::step) != steps)
+          continue;
         if (told.emplace(event.node, event.text).second) chosen_.insert(index);
       }
     }
   }
 
-  // Adds the reactions of one weight that are nearest to the pivot. Between two faults, a node has one link of each kind.
+  // Adds the reactions of one weight that are nearest to the pivot. Between two faults, a node has
+  // one link of each kind.
   void choose(Weight weight, std::size_t up_to, std::size_t end) {
-    std::map<std::tuple<std::size_t, bool, std::string, std::string>, std::pair<Duration, std::size_t>> nearest;
+    std::map<std::tuple<std::size_t, bool, std::string, std::string>,
+             std::pair<Duration, std::size_t>>
+        nearest;
     std::size_t faults = 0;
     for (std::size_t index = 0; index < end; ++index) {
       const RunEvent& event = links_[index].event;
       if (event.role == Role::fault) ++faults;
-      if (event.weight != weight || event.role == Role::fault || is_message(event) || links_[index].on_trail) continue;
+      if (event.weight != weight || event.role == Role::fault || is_message(event) ||
+          links_[index].on_trail)
+        continue;
       const std::pair entry(distance(event), index);
       auto& best =
-          nearest.try_emplace({faults, tells_witness() && event.at > pivot_, event.node, event.kind}, entry).first->second;
+          nearest
+              .try_emplace({faults, tells_witness() && event.at > pivot_, event.node, event.kind},
+                           entry)
+              .first->second;
       best = std::min(best, entry);
     }
     std::set<std::pair<Duration, std::size_t>> ranked;
@@ -185,12 +213,16 @@ class ChainMaker {
   // Returns whether `link` is the server's reaction to a late request, or an event that the server
   // reported in a lost response.
   static bool is_handling_of(const RunEvent& link, const RunEvent& message) {
-    const Duration gap = message.role == Role::late_request ? link.at - message.at : message.at - link.at;
+    const Duration gap =
+        message.role == Role::late_request ? link.at - message.at : message.at - link.at;
     if (link.node != message.node || gap < Duration{} || gap > handling_time) return false;
     if (message.role == Role::late_request && gap <= immediately) return true;
-    const auto is_client = [](const Subject& subject) { return subject.overlaps(client_subject({})); };
+    const auto is_client = [](const Subject& subject) {
+      return subject.overlaps(client_subject({}));
+    };
     return std::ranges::all_of(message.subjects, is_client) ||
-           std::ranges::any_of(message.subjects, [&](const Subject& subject) { return link.is_about(subject); });
+           std::ranges::any_of(message.subjects,
+                               [&](const Subject& subject) { return link.is_about(subject); });
   }
 
   // Faults delay or drop many messages. Such a message counts as a cause only if it belongs to the
@@ -200,9 +232,11 @@ class ChainMaker {
     for (std::size_t index = 0; index < links_.size(); ++index) {
       const RunEvent& message = links_[index].event;
       if (!is_message(message)) continue;
-      const bool handled = std::ranges::any_of(chosen_, [&](auto link) { return is_handling_of(links_[link].event, message); });
+      const bool handled = std::ranges::any_of(
+          chosen_, [&](auto link) { return is_handling_of(links_[link].event, message); });
       if (!handled && !links_[index].on_trail) continue;
-      const int doubts = (handled ? 0 : 2) + (links_[index].on_trail ? 0 : 1) + (message.role == Role::late_request ? 0 : 2);
+      const int doubts = (handled ? 0 : 2) + (links_[index].on_trail ? 0 : 1) +
+                         (message.role == Role::late_request ? 0 : 2);
       ranked.insert({{doubts, distance(message)}, index});
     }
     take_first(ranked, chosen_.size() + most_messages);
@@ -211,7 +245,8 @@ class ChainMaker {
   void choose_faults() {
     std::set<std::pair<Duration, std::size_t>> ranked;
     for (std::size_t index = 0; index < links_.size(); ++index) {
-      if (links_[index].event.role == Role::fault) ranked.emplace(distance(links_[index].event), index);
+      if (links_[index].event.role == Role::fault)
+        ranked.emplace(distance(links_[index].event), index);
     }
     take_first(ranked, chosen_.size() + most_faults);
   }
@@ -239,7 +274,8 @@ class ChainMaker {
   // Constant after construction.
   const Violation& violation_;
   bool of_safety_ = false;
-  std::set<std::int64_t> followed_;  // The offset of the violation, and the offsets of the items that superseded its item.
+  // The offset of the violation, and the offsets of the items that superseded its item.
+  std::set<std::int64_t> followed_;
   std::vector<Link> links_;  // The events that may be chosen, in chronological order.
   // Volatile.
   Time pivot_{};
@@ -248,7 +284,8 @@ class ChainMaker {
 
 }  // namespace
 
-std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events, const Violation& violation,
+std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events,
+                                         const Violation& violation,
                                          std::optional<reports::Decision> decided) {
   return ChainMaker(events, violation).make(decided);
 }

@@ -1,6 +1,7 @@
 // The causal chain consists of about a dozen events of a run that lead to one violation.
 //
-// It is a pure function of the typed fields of events, and knows no system. docs/testing/why.md has its rules.
+// It is a pure function of the typed fields of events, and knows no system. docs/testing/why.md has
+// its rules.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,8 @@ namespace faultline::harness {
 
 /// `events` are sorted by time. `decided` is what the branches of the run have shown, if they were
 /// run.
-std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events, const Violation& violation,
+std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events,
+                                         const Violation& violation,
                                          std::optional<reports::Decision> decided = {});
 
 }  // namespace faultline::harness

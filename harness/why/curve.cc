@@ -11,7 +11,9 @@ constexpr int most_halvings = 12;
 constexpr Duration finest_step = 1ms;
 constexpr std::int64_t least_rise_percent = 25;
 
-std::int64_t percent_failed(reports::Odds odds) { return std::int64_t{100} * odds.failed / odds.runs; }
+std::int64_t percent_failed(reports::Odds odds) {
+  return std::int64_t{100} * odds.failed / odds.runs;
+}
 
 class Curve {
  public:
@@ -23,7 +25,8 @@ class Curve {
   void fill(std::uint32_t count) {
     std::vector<harness::Branch> branches;
     for (const auto& [at, point] : points_) {
-      for (std::uint32_t i = point.fault_free.runs; i < count; ++i) branches.push_back({at, i + 1, true});
+      for (std::uint32_t i = point.fault_free.runs; i < count; ++i)
+        branches.push_back({at, i + 1, true});
       for (std::uint32_t i = point.as_planned.runs; i < count && at <= plan_.faults_until; ++i)
         branches.push_back({at, i + 1, false});
     }
@@ -56,7 +59,8 @@ class Curve {
 
 std::vector<reports::Outlook> measure_curve(const CurvePlan& plan, const RunBranches& run) {
   Curve curve(plan, run);
-  for (int i = 0; i <= even_steps; ++i) curve.add(std::chrono::ceil<std::chrono::milliseconds>(plan.end * i / even_steps));
+  for (int i = 0; i <= even_steps; ++i)
+    curve.add(std::chrono::ceil<std::chrono::milliseconds>(plan.end * i / even_steps));
   for (const Duration injection : plan.injection_times) {
     curve.add(injection);  // A branch starts before a fault at the same instant.
     curve.add(injection + finest_step);
@@ -77,7 +81,8 @@ std::optional<reports::Decision> decision_in(const std::vector<reports::Outlook>
   std::optional<reports::Decision> decision;
   std::int64_t steepest = least_rise_percent;
   for (std::size_t i = 1; i < curve.size(); ++i) {
-    const std::int64_t rise = percent_failed(curve[i].fault_free) - percent_failed(curve[i - 1].fault_free);
+    const std::int64_t rise =
+        percent_failed(curve[i].fault_free) - percent_failed(curve[i - 1].fault_free);
     if (rise < steepest) continue;
     steepest = rise;
     decision = {curve[i - 1].at, curve[i].at};

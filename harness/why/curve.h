@@ -1,7 +1,8 @@
 // Finds when a failure was decided. The curve gives, for each instant, the probability of the
 // failure given the run up to that instant.
 //
-// Instants are spread evenly, and lie right before and after the faults. The steepest step is then halved again and again.
+// Instants are spread evenly, and lie right before and after the faults. The steepest step is then
+// halved again and again.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,8 @@
 namespace faultline::harness {
 
 /// Returns whether each branch fails, or nothing for a branch that was not run.
-using RunBranches = std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
+using RunBranches =
+    std::function<std::vector<std::optional<bool>>(const std::vector<harness::Branch>& branches)>;
 
 struct CurvePlan {
   std::vector<Duration> injection_times{};  // The injection times of the faults to examine closely.

@@ -31,22 +31,29 @@ class Experiments {
     deadline_ = deadline;
   }
 
-  std::vector<std::optional<bool>> branch(const harness::Scenario& scenario, const std::vector<harness::Branch>& branches) {
+  std::vector<std::optional<bool>> branch(const harness::Scenario& scenario,
+                                          const std::vector<harness::Branch>& branches) {
     std::vector<std::optional<bool>> failed(branches.size());
-    const auto summarize = [](std::size_t, const harness::RunResult& result) { return encode(outcome_of(result)); };
+    const auto summarize = [](std::size_t, const harness::RunResult& result) {
+      return encode(outcome_of(result));
+    };
     if (!out_of_time())
-      run_branches(scenario, seed_, {.branches = branches, .jobs = options_.jobs, .summarize = summarize}, into(failed).of_pool());
+      run_branches(scenario, seed_,
+                   {.branches = branches, .jobs = options_.jobs, .summarize = summarize},
+                   into(failed).of_pool());
     return failed;
   }
 
   /// Implements MeasureOdds. The new random streams start with the workload, so the set-up and the
   /// first leaders stay the same.
-  std::optional<reports::Odds> odds(const Scenario& scenario, std::uint32_t first, std::uint32_t count) {
+  std::optional<reports::Odds> odds(const Scenario& scenario, std::uint32_t first,
+                                    std::uint32_t count) {
     if (out_of_time()) return std::nullopt;
     std::vector<Scenario> variants(count, scenario);
     std::vector<Candidate> candidates;
     for (Scenario& variant : variants) {
-      if (const std::int64_t streams = first + std::ssize(candidates); streams > 0) variant.branches.push_back({.seed = streams});
+      if (const std::int64_t streams = first + std::ssize(candidates); streams > 0)
+        variant.branches.push_back({.seed = streams});
       candidates.push_back({&variant, seed_});
     }
     std::vector<std::optional<bool>> failed(candidates.size());
@@ -90,19 +97,22 @@ class Experiments {
   bool complete_ = true;
 };
 
-CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports::Cause>& chain, std::uint32_t branches) {
+CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports::Cause>& chain,
+                     std::uint32_t branches) {
   CurvePlan plan{.end = std::max(chain.back().at, Duration{}) + 1ns, .branches = branches};
   for (const reports::Cause& cause : chain) {
     if (cause.kind == reports::Cause::Kind::fault) plan.injection_times.push_back(cause.at);
   }
   const Topology topology = topology_of(sampled);
   for (const harness::FaultSpec& fault : sampled.faults) {
-    plan.faults_until = std::max(plan.faults_until, waits_for_target(topology, fault) ? sampled.duration : fault.at.low);
+    plan.faults_until = std::max(
+        plan.faults_until, waits_for_target(topology, fault) ? sampled.duration : fault.at.low);
   }
   return plan;
 }
 
-// A fault that makes the failure at least twice as likely stays in the chain, although a run can fail without it.
+// A fault that makes the failure at least twice as likely stays in the chain, although a run can
+// fail without it.
 void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& explanation) {
   const reports::Odds whole = explanation.whole;
   for (const reports::PartExperiment& part : explanation.parts) {
@@ -115,8 +125,9 @@ void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& 
 
 }  // namespace
 
-reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record, const Signature& signature,
-                             Duration budget, const InvestigateOptions& options) {
+reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record,
+                             const Signature& signature, Duration budget,
+                             const InvestigateOptions& options) {
   const WallClock::time_point started = WallClock::now();
   const Violation& violation = *record.violation_of(signature.rule);
   reports::Explanation explanation;
@@ -127,12 +138,14 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
 
   Experiments experiments(signature, seed, options);
   experiments.turn_to("running branches", started + budget / 2);
-  explanation.curve = measure_curve(curve_plan(sampled, explanation.chain, options.branches),
-                                    [&](const std::vector<Branch>& branches) { return experiments.branch(sampled, branches); });
+  explanation.curve = measure_curve(
+      curve_plan(sampled, explanation.chain, options.branches),
+      [&](const std::vector<Branch>& branches) { return experiments.branch(sampled, branches); });
   // With only a few branches, a step in the curve may be random noise.
   if (experiments.complete()) explanation.decided = decision_in(explanation.curve);
   experiments.turn_to("leaving out parts", started + budget);
-  PartExperiments tried = try_parts(sampled, options.branches, std::bind_front(&Experiments::odds, &experiments));
+  PartExperiments tried =
+      try_parts(sampled, options.branches, std::bind_front(&Experiments::odds, &experiments));
   explanation.whole = tried.whole;
   explanation.parts = std::move(tried.parts);
   std::vector<RunEvent> events = record.events;

@@ -14,7 +14,8 @@ namespace faultline::harness {
 /// Makes experiments for up to `budget`, and chooses the causal chain by their results.
 /// Requires: `record` comes from running `sampled` with `seed`, and `signature` belongs to that
 /// record.
-reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record, const Signature& signature,
-                             Duration budget, const InvestigateOptions& options);
+reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record,
+                             const Signature& signature, Duration budget,
+                             const InvestigateOptions& options);
 
 }  // namespace faultline::harness

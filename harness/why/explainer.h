@@ -17,8 +17,11 @@ namespace faultline::harness {
 
 struct DiagramSources {
   reports::Decoder decoder;
-  /// Called after the run, when the diagram has its lanes, operations, messages and faults. May be null. `finding` may be empty.
-  std::function<void(reports::Diagram& diagram, const RunResult& result, const checkers::Finding& finding)> fill{};
+  /// Called after the run, when the diagram has its lanes, operations, messages and faults. May be
+  /// null. `finding` may be empty.
+  std::function<void(reports::Diagram& diagram, const RunResult& result,
+                     const checkers::Finding& finding)>
+      fill{};
 };
 
 class Explainer {
@@ -33,11 +36,12 @@ class Explainer {
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
   /// Adds the witness, its spans and the interests to a violation whose root is already set.
   /// `events` are all events of the run.
-  virtual void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
-                           std::span<const RunEvent> events) const;
+  virtual void focus_chain(Violation& violation, const checkers::Finding& finding,
+                           const RunResult& result, std::span<const RunEvent> events) const;
   /// Adds the listeners that the page needs to `options`. `record` comes from an earlier run of the
   /// same seed, and must outlive this run.
-  virtual DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+  virtual DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,
+                                             const RunRecord& record,
                                              const reports::Explanation& explanation) const;
 };
 

@@ -21,10 +21,13 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   ShrinkOptions search{.rule = found.rule, .jobs = options.jobs, .max_tries = options.max_tries};
   search.on_progress = [&](const ShrinkProgress& now) {
     if (!now.rule.empty())
-      options.on_progress(fmt::format("shrinking {}, {} faults left, leaving out {}", now.rule, now.faults, now.what), now.runs);
+      options.on_progress(fmt::format("shrinking {}, {} faults left, leaving out {}", now.rule,
+                                      now.faults, now.what),
+                          now.runs);
   };
   search.stop = [&] {
-    return options.stop() || (options.shrinking == Shrinking::within_budget && std::chrono::steady_clock::now() >= deadline);
+    return options.stop() || (options.shrinking == Shrinking::within_budget &&
+                              std::chrono::steady_clock::now() >= deadline);
   };
   Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
   // The shrunk scenario must end with the same status as the original scenario. So it expects its
@@ -37,10 +40,11 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
 }
 
 Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
-  const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(), shrunk.faults_before);
-  const std::string origin =
-      fmt::format("Shrunk from seed {} of {}{}{}.", found.seed, found.scenario.name, shrunk.faults_before == 0 ? "" : left,
-                  shrunk.minimal ? "" : ", and the search was not finished");
+  const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(),
+                                       shrunk.faults_before);
+  const std::string origin = fmt::format("Shrunk from seed {} of {}{}{}.", found.seed,
+                                         found.scenario.name, shrunk.faults_before == 0 ? "" : left,
+                                         shrunk.minimal ? "" : ", and the search was not finished");
   return {.scenario = shrunk.scenario,
           .seed = shrunk.seed,
           .rule = shrunk.rule,
@@ -58,7 +62,8 @@ struct Recorded {
   Result<Signature> signature;
 };
 
-// Both versions of the scenario make the same run, event for event. They differ in what counts as a failure.
+// Both versions of the scenario make the same run, event for event. They differ in what counts as a
+// failure.
 Result<Recorded> record_failure(const Failure& failure) {
   const auto record_of = [&](const Scenario& scenario) -> Result<Recorded> {
     Scenario sampled = sample(scenario, failure.seed).scenario;
@@ -68,7 +73,8 @@ Result<Recorded> record_failure(const Failure& failure) {
   };
   Recorded recorded = TRY(record_of(failure.scenario));
   const Scenario strict = forbidding_loss(failure.scenario);
-  if (recorded.signature || !recorded.record.outcome.crash.empty() || strict == failure.scenario) return recorded;
+  if (recorded.signature || !recorded.record.outcome.crash.empty() || strict == failure.scenario)
+    return recorded;
   return record_of(strict);
 }
 
@@ -78,7 +84,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   const auto started = std::chrono::steady_clock::now();
   TRY(failure.scenario.system->prepare(failure.scenario));
   Duration budget = options.budget;
-  if (options.shrinking == Shrinking::to_the_end || (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
+  if (options.shrinking == Shrinking::to_the_end ||
+      (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);
     if (!shrunk && options.shrinking == Shrinking::to_the_end) return shrunk.error();
     if (!shrunk && options.must_fail && shrunk.error() != Errc::cancelled) return shrunk.error();
@@ -88,10 +95,13 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   }
 
   reports::Explanation& explanation = failure.explanation;
-  bool explained = budget <= Duration{} && !explanation.chain.empty() && explanation.rule == failure.rule;
-  if (failure.shrunk && failure.rule == failure::not_deterministic) {  // Experiments require a reproducible run.
+  bool explained =
+      budget <= Duration{} && !explanation.chain.empty() && explanation.rule == failure.rule;
+  // Experiments require a reproducible run.
+  if (failure.shrunk && failure.rule == failure::not_deterministic) {
     explanation.rule = failure.rule;
-    explanation.chain = {{reports::Cause::Kind::violation, {}, {}, {}, "two runs of one seed differ", failure.rule}};
+    explanation.chain = {
+        {reports::Cause::Kind::violation, {}, {}, {}, "two runs of one seed differ", failure.rule}};
     explained = true;
   }
   if (explained && options.out.empty()) return failure;
@@ -99,13 +109,15 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   if (recorded.record.outcome.crash.empty()) failure.recorded_hash = recorded.record.outcome.hash;
   if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
   if (!explained && recorded.signature) {
-    explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature, budget, options);
+    explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,
+                          budget, options);
     failure.rule = explanation.rule;
   }
 
   const bool improves_page = explanation.complete && failure.build == reports::assets::build;
   failure.written_to = options.out.empty() && improves_page ? failure.folder : options.out;
-  if (!failure.written_to.empty()) TRY(write_artifact(failure.written_to, failure, recorded.record));
+  if (!failure.written_to.empty())
+    TRY(write_artifact(failure.written_to, failure, recorded.record));
   return failure;
 }
 

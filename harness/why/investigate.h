@@ -2,10 +2,12 @@
 // skipped.
 //
 //   shrink    find the smallest scenario that fails in the same way (harness/shrink/shrink.h)
-//   explain   record the events of that run, make experiments with it, and choose the causal chain (experiments.h)
+//   explain   record the events of that run, make experiments with it, and choose the causal chain
+//             (experiments.h)
 //   report    write the artifact of that run (harness/report/artifact.h)
 //
-// `run`, `shrink`, `why`, `report`, the hunt and property tests all call it. All runs are made in processes of their own.
+// `run`, `shrink`, `why`, `report`, the hunt and property tests all call it. All runs are made in
+// processes of their own.
 #pragma once
 
 #include <cstdint>
@@ -31,15 +33,17 @@ struct Failure {
   /// the expected rule.
   std::string rule{};
   std::string program = "faultline";  // The name by which the program was invoked.
-  std::string command{};  // A command that reproduces the failure. If it is empty, the report suggests `run report.html`.
-  std::vector<std::string> settings{};  // The command-line settings, which are already applied to `scenario`.
+  /// A command that reproduces the failure. If it is empty, the report suggests `run report.html`.
+  std::string command{};
+  /// The command-line settings, which are already applied to `scenario`.
+  std::vector<std::string> settings{};
   std::string origin{};  // A sentence that says where the failure came from.
   std::vector<std::string> needs{};
   reports::Explanation explanation{};
   std::optional<checkers::Impact> impact_as_found{};  // The impact in the run before shrinking.
   // Only investigate() sets the following fields.
   std::optional<Shrunk> shrunk{};  // The result of shrinking, if shrinking was done.
-  std::string written_to{};  // The folder of the artifact, if an artifact was written.
+  std::string written_to{};        // The folder of the artifact, if an artifact was written.
   /// The hash of the run that was made for the explanation and the artifact.
   std::optional<std::uint64_t> recorded_hash{};
   // Only a failure that was read from a page has the following.
@@ -52,7 +56,8 @@ struct InvestigateOptions {
   enum class Shrinking : std::uint8_t {
     none,
     within_budget,  // Shrinking may use up to two thirds of the budget.
-    to_the_end,  // Shrinking runs until it finishes or `stop` ends it. The budget starts afterwards.
+    // Shrinking runs until it finishes or `stop` ends it. The budget starts afterwards.
+    to_the_end,
   };
 
   Shrinking shrinking = Shrinking::none;
@@ -62,12 +67,15 @@ struct InvestigateOptions {
   /// The folder for the artifact. If empty, a complete explanation of the run is added to the
   /// artifact that the failure was read from.
   std::string out{};
-  bool must_fail = true;  // If this flag is false, a run with nothing to explain is reported as it is.
+  /// If this flag is false, a run with nothing to explain is reported as it is.
+  bool must_fail = true;
   unsigned jobs = 1;
-  std::uint32_t branches = 16;  // The number of runs per instant of the curve, and the minimum number of runs per part.
+  /// The number of runs per instant of the curve, and the minimum number of runs per part.
+  std::uint32_t branches = 16;
   std::uint64_t max_tries = 64;  // See ShrinkOptions. A value of 1 keeps the original seed.
   /// This function is called several times a second. `doing` is a text such as "leaving out parts".
-  std::function<void(std::string_view doing, std::uint64_t runs)> on_progress = [](std::string_view, std::uint64_t) {};
+  std::function<void(std::string_view doing, std::uint64_t runs)> on_progress =
+      [](std::string_view, std::uint64_t) {};
   /// Whether to end now, with what is known.
   std::function<bool()> stop = [] { return false; };
 };

@@ -19,8 +19,10 @@ class PartRemover {
   PartRemover(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure)
       : scenario_(scenario), batch_(batch), measure_(measure) {
     const Topology topology = topology_of(scenario);
-    for (const FaultSpec& fault : scenario.faults) add(fault_text(topology, fault)).fault_id = fault.id;
-    for (const Setting& setting : settings_of(scenario)) add(setting_text(*scenario.system, setting));
+    for (const FaultSpec& fault : scenario.faults)
+      add(fault_text(topology, fault)).fault_id = fault.id;
+    for (const Setting& setting : settings_of(scenario))
+      add(setting_text(*scenario.system, setting));
     first_client_ = parts_.size();
     if (clients_ == nullptr) return;
     for (const std::string& client : topology.clients) add("client " + client);
@@ -37,7 +39,8 @@ class PartRemover {
       spare.insert(part);
     }
     find_stand_ins(spare);
-    std::erase_if(parts_, [](const reports::PartExperiment& part) { return part.without.runs == 0; });
+    std::erase_if(parts_,
+                  [](const reports::PartExperiment& part) { return part.without.runs == 0; });
     return {whole_, std::move(parts_)};
   }
 
@@ -64,7 +67,8 @@ class PartRemover {
   // Runs the whole scenario until the same number of runs without a failure would be statistically
   // significant. The original run does not count, because it was selected for its failure.
   void measure_whole() {
-    while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) && add_batch(whole_, scenario_, 1)) {
+    while (whole_.runs < most_batches * batch_ && !is_cured({0, whole_.runs}) &&
+           add_batch(whole_, scenario_, 1)) {
     }
   }
 
@@ -78,12 +82,14 @@ class PartRemover {
     };
 
     harness::Scenario smaller =
-        find_division(divisions_, "settings")->without(scenario_, marks(scenario_.faults.size(), first_client_));
+        find_division(divisions_, "settings")
+            ->without(scenario_, marks(scenario_.faults.size(), first_client_));
     smaller.faults.clear();
     for (std::size_t part = 0; part < scenario_.faults.size(); ++part) {
       if (!out.contains(part)) smaller.faults.push_back(scenario_.faults[part]);
     }
-    if (clients_ != nullptr) smaller = clients_->without(std::move(smaller), marks(first_client_, parts_.size()));
+    if (clients_ != nullptr)
+      smaller = clients_->without(std::move(smaller), marks(first_client_, parts_.size()));
 
     reports::Odds odds;
     if (!problems_of(smaller).empty()) return odds;
@@ -130,7 +136,8 @@ class PartRemover {
   const std::uint32_t batch_;
   const MeasureOdds& measure_;
   reports::Odds whole_;
-  std::vector<reports::PartExperiment> parts_;  // The faults, followed by the settings and the clients.
+  // The faults, followed by the settings and the clients.
+  std::vector<reports::PartExperiment> parts_;
   std::size_t first_client_ = 0;
 };
 
@@ -143,7 +150,8 @@ double chance_of_none(reports::Odds whole, std::uint32_t runs_without) {
   return chance;
 }
 
-PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure) {
+PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch,
+                          const MeasureOdds& measure) {
   return PartRemover(scenario, batch, measure).run();
 }
 

@@ -21,8 +21,8 @@ namespace faultline::harness {
 
 /// Measures how often a valid scenario fails with `count` sets of random streams, numbered from
 /// `first`. Set 0 belongs to the original run. Returns nullopt if time has run out.
-using MeasureOdds =
-    std::function<std::optional<reports::Odds>(const Scenario& scenario, std::uint32_t first, std::uint32_t count)>;
+using MeasureOdds = std::function<std::optional<reports::Odds>(
+    const Scenario& scenario, std::uint32_t first, std::uint32_t count)>;
 
 struct PartExperiments {
   reports::Odds whole{};
@@ -31,7 +31,8 @@ struct PartExperiments {
 
 /// `batch` is the minimum number of runs per scenario. A part is not listed if the scenario is
 /// invalid without it, or if no time was left for it. Requires: `scenario` was sampled.
-PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch, const MeasureOdds& measure);
+PartExperiments try_parts(const Scenario& scenario, std::uint32_t batch,
+                          const MeasureOdds& measure);
 
 /// Assuming that a part makes no difference, returns the probability that all `whole.failed`
 /// failures occur in the runs with the part, and none in `runs_without` further runs. This is the

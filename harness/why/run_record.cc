@@ -31,15 +31,16 @@ RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration t
 RunEvent abandoned_event(const reports::Message& message, bool is_request) {
   const reports::Content& content = message.content;
   const std::string& client = is_request ? message.from : message.to;
-  RunEvent event{.subjects = {content.subjects.begin(), content.subjects.end()}, .at = message.arrived.value_or(message.sent)};
+  RunEvent event{.subjects = {content.subjects.begin(), content.subjects.end()},
+                 .at = message.arrived.value_or(message.sent)};
   event.subjects.push_back(client_subject(client));
 
   if (is_request) {
     event.kind = "message.late_request";
     event.role = RunEvent::Role::late_request;
     event.node = message.to;
-    event.text = fmt::format("got a late {} request, which {} had sent {} earlier", content.kind, client,
-                             in_seconds(event.at - message.sent));
+    event.text = fmt::format("got a late {} request, which {} had sent {} earlier", content.kind,
+                             client, in_seconds(event.at - message.sent));
   } else {
     event.kind = "message.lost_response";
     event.role = RunEvent::Role::lost_response;
@@ -69,7 +70,8 @@ std::vector<Violation> violations_of(const RunResult& result, std::span<const Ru
 
 // The events go into `queue` as they happen, so that they outlive this process. Each event is
 // tagged with the set-up time, once that time is known.
-RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed, const SharedQueue& queue) {
+RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed,
+                             const SharedQueue& queue) {
   std::vector<RunEvent> events;
   Duration set_up_time{};
   const EventListener listener = [&](RunEvent event) {
@@ -84,15 +86,19 @@ RunRecord run_with_listeners(const Scenario& sampled, std::uint64_t seed, const 
     world = &built;
     const auto on_abandoned = [&](const reports::Message& message, bool is_request) {
       // A request can outlive its sender, or be overtaken, without any delay.
-      const bool on_time = is_request && message.arrived <= message.sent + late_factor * sampled.network.latency.high;
+      const bool on_time =
+          is_request &&
+          message.arrived <= message.sent + late_factor * sampled.network.latency.high;
       if (!on_time) listener(abandoned_event(message, is_request));
     };
     // The world keeps the state of a capture alive.
-    const reports::Capture capture(built,
-                                   {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
+    const reports::Capture capture(
+        built,
+        {.decoder = decoder, .keeps = [](Time) { return false; }, .on_abandoned = on_abandoned});
   };
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
-    EventLog(*world, listener).add(fault_event(fault, node, Time(set_up_time + sampled.duration) - world->now()));
+    EventLog(*world, listener)
+        .add(fault_event(fault, node, Time(set_up_time + sampled.duration) - world->now()));
   };
 
   decoder = explainer_of(sampled).add_event_sources(options, sampled);
@@ -119,12 +125,16 @@ Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
   RunRecord record;
   const bool ran =
       queue.usable() &&
-      run_in_workers({0, 0}, 1, [&](std::uint64_t) { return encode(run_with_listeners(sampled, seed, queue)); },
-                     {.on_result = [&](std::uint64_t, const std::string& summarize) { decode(summarize, record); },
-                      .on_crash = [&](std::uint64_t, std::string how) { record.outcome = outcome_of_crash(std::move(how)); },
-                      .on_tick = [] {},
-                      .quiet = true,
-                      .on_last_words = [&](std::string words) { record.last_words = std::move(words); }});
+      run_in_workers(
+          {0, 0}, 1,
+          [&](std::uint64_t) { return encode(run_with_listeners(sampled, seed, queue)); },
+          {.on_result = [&](std::uint64_t,
+                            const std::string& summarize) { decode(summarize, record); },
+           .on_crash = [&](std::uint64_t,
+                           std::string how) { record.outcome = outcome_of_crash(std::move(how)); },
+           .on_tick = [] {},
+           .quiet = true,
+           .on_last_words = [&](std::string words) { record.last_words = std::move(words); }});
   if (!ran) return Error(Errc::resource_exhausted, "no process could be started");
 
   while (const std::optional<SharedQueue::Message> message = queue.pop()) {
@@ -139,7 +149,11 @@ Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {
 
   if (!record.outcome.crash.empty()) {
     const Time last = record.events.empty() ? Time{} : record.events.back().at;
-    record.violations = {{std::string(failure::crash), {}, "the run's process was " + record.outcome.crash, last, last}};
+    record.violations = {{std::string(failure::crash),
+                          {},
+                          "the run's process was " + record.outcome.crash,
+                          last,
+                          last}};
   }
   return record;
 }

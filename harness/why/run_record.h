@@ -20,9 +20,9 @@ struct RunRecord {
   std::vector<Violation> violations;
   RunOutcome outcome;
   Duration set_up_time{};
-  Duration simulated{};  // The simulated time, including the set-up.
+  Duration simulated{};            // The simulated time, including the set-up.
   std::uint64_t trace_events = 0;  // The number of trace events that the simulator produced.
-  std::string last_words;  // The stderr output of the process, if the process died.
+  std::string last_words;          // The stderr output of the process, if the process died.
 
   /// nullptr if the rule is not broken.
   const Violation* violation_of(std::string_view rule) const;

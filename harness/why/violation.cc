@@ -14,26 +14,32 @@ std::string abridged(const std::string& text) {
 
 }  // namespace
 
-Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names, std::vector<Time> witness_times,
-                          Time end) {
+Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names,
+                          std::vector<Time> witness_times, Time end) {
   std::vector<Time> times = witness_times;
   if (finding.seen) times.push_back(finding.seen->at);
-  if (finding.seen && finding.anomaly == checkers::anomaly::property_broken) times.push_back(finding.seen->from);
+  if (finding.seen && finding.anomaly == checkers::anomaly::property_broken)
+    times.push_back(finding.seen->from);
   for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* instant = std::get_if<checkers::part::Instant>(&part)) times.push_back(instant->at);
+    if (const auto* instant = std::get_if<checkers::part::Instant>(&part))
+      times.push_back(instant->at);
   }
   if (times.empty()) times.push_back(end);
   std::vector<Subject> subjects = finding.also_about;
   if (!finding.subject.empty()) subjects.insert(subjects.begin(), finding.subject);
   const auto [from, at] = std::ranges::minmax(times);
-  return {finding.anomaly, std::move(subjects), to_text(finding.sentence, names), from, at, std::move(witness_times)};
+  return {finding.anomaly,         std::move(subjects), to_text(finding.sentence, names), from, at,
+          std::move(witness_times)};
 }
 
 void find_root(Violation& violation, std::span<const Violation> earlier) {
   for (const Violation& root : earlier) {
-    RunEvent event{
-        .kind = root.rule, .text = abridged(root.text) + " (" + root.rule + ")", .subjects = root.subjects, .at = root.at};
-    const bool elsewhere = !violation.subjects.empty() && !root.subjects.empty() && !event.is_about(violation.subjects.front());
+    RunEvent event{.kind = root.rule,
+                   .text = abridged(root.text) + " (" + root.rule + ")",
+                   .subjects = root.subjects,
+                   .at = root.at};
+    const bool elsewhere = !violation.subjects.empty() && !root.subjects.empty() &&
+                           !event.is_about(violation.subjects.front());
     if (elsewhere || root.at > violation.at || root.at < Time{}) continue;
     if (violation.subjects.empty()) violation.subjects = root.subjects;
     violation.root = std::move(event);

@@ -35,10 +35,10 @@ struct Violation {
   std::string rule{};
   std::vector<Subject> subjects{};
   std::string text{};
-  Time from{};  // The time at which the witness begins.
-  Time at{};  // The time at which the violation was detected.
+  Time from{};                        // The time at which the witness begins.
+  Time at{};                          // The time at which the violation was detected.
   std::vector<Time> witness_times{};  // The times at which the witness's operations ended.
-  std::optional<RunEvent> root{};  // The first earlier violation that has the same subject.
+  std::optional<RunEvent> root{};     // The first earlier violation that has the same subject.
   // The system under test may set the following fields.
   std::string remedy{};  // The usual fix, if the finding looks like a known mistake.
   /// The offset of the affected item. The chain follows the steps of that item.
@@ -52,8 +52,8 @@ struct Violation {
 
 /// `witness_times` says when the operations of the finding's witness ended. `end` is the end of the
 /// run, which is used for a finding that names no time.
-Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names, std::vector<Time> witness_times,
-                          Time end);
+Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names,
+                          std::vector<Time> witness_times, Time end);
 
 /// Sets the root of `violation`. A violation without subjects also gets the root's subjects.
 /// `earlier` holds the violations of the rules that come before its rule.

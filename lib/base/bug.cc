@@ -10,7 +10,9 @@ ArmedBugs::ArmedBugs(std::vector<const Bug*> bugs)
 
 ArmedBugs::~ArmedBugs() { current_ = older_; }
 
-bool ArmedBugs::contains(const Bug& known) const { return std::ranges::find(bugs_, &known) != bugs_.end(); }
+bool ArmedBugs::contains(const Bug& known) const {
+  return std::ranges::find(bugs_, &known) != bugs_.end();
+}
 
 const Bug* find_bug(std::span<const Bug* const> catalog, std::string_view name) {
   const auto found = std::ranges::find(catalog, name, &Bug::name);

@@ -1,9 +1,11 @@
-// Known bugs: mistakes that other systems have shipped, and that a simulated run can put back into this one. If a harness cannot
-// find bugs that are known to have happened, it proves nothing by finding none. The model is FoundationDB's SimBugInjector.
+// Known bugs: mistakes that other systems have shipped, and that a simulated run can put back into
+// this one. If a harness cannot find bugs that are known to have happened, it proves nothing by
+// finding none. The model is FoundationDB's SimBugInjector.
 //
-// A known bug is one statement of its own beside the correct rule, `if (bug(bugs::kafka_5600)) ...`. It is never part of the
-// correct condition, and no function takes a parameter for it. Pure cores have no Env, so the armed bugs belong to the thread.
-// Only the harness and tests arm bugs. The real runtime refuses to start while one is armed.
+// A known bug is one statement of its own beside the correct rule, `if (bug(bugs::kafka_5600))
+// ...`. It is never part of the correct condition, and no function takes a parameter for it. Pure
+// cores have no Env, so the armed bugs belong to the thread. Only the harness and tests arm bugs.
+// The real runtime refuses to start while one is armed.
 //
 // Each system lists its bugs in a catalog of its own, such as broker/catalog/bugs.h.
 #pragma once
@@ -16,9 +18,9 @@ namespace faultline {
 
 /// Declared as `inline constexpr`, because a bug is identified by its address.
 struct Bug {
-  std::string_view name;  // The bug's name in scenarios and on the command line.
+  std::string_view name;     // The bug's name in scenarios and on the command line.
   std::string_view mistake;  // The code's behaviour while the bug is armed.
-  std::string_view rule;  // The code's correct behaviour.
+  std::string_view rule;     // The code's correct behaviour.
 };
 
 /// While this object lives, exactly these bugs are armed on its thread. The destructor restores the
@@ -36,7 +38,8 @@ class ArmedBugs {
 
   bool contains(const Bug& known) const;
 
-  static inline constinit thread_local const ArmedBugs* current_ = nullptr;  // This pointer is null while no bug is armed.
+  /// This pointer is null while no bug is armed.
+  static inline constinit thread_local const ArmedBugs* current_ = nullptr;
 
   const std::vector<const Bug*> bugs_;
   const ArmedBugs* const older_;
@@ -44,8 +47,11 @@ class ArmedBugs {
 
 inline bool any_bug_armed() { return ArmedBugs::current_ != nullptr; }
 
-/// Whether the code is to make this mistake. While no bug is armed, this costs one load and one branch.
-inline bool bug(const Bug& known) { return any_bug_armed() && ArmedBugs::current_->contains(known); }
+/// Whether the code is to make this mistake. While no bug is armed, this costs one load and one
+/// branch.
+inline bool bug(const Bug& known) {
+  return any_bug_armed() && ArmedBugs::current_->contains(known);
+}
 
 /// Returns: nullptr if no bug in `catalog` has that name.
 const Bug* find_bug(std::span<const Bug* const> catalog, std::string_view name);

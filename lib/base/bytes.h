@@ -1,4 +1,5 @@
-// Views of raw bytes. Everything that crosses the wire or the disk is one of these two spans; ownership is in base/slice.h.
+// Views of raw bytes. Everything that crosses the wire or the disk is one of these two spans;
+// ownership is in base/slice.h.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +15,13 @@ using MutableBytes = std::span<std::uint8_t>;
 using Blob = std::vector<std::uint8_t>;
 
 /// Returns a view of the bytes of `text`, without copying them.
-inline Bytes as_bytes(std::string_view text) { return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}; }
+inline Bytes as_bytes(std::string_view text) {
+  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+}
 
 /// Returns a view of `bytes` as text, without copying them.
-inline std::string_view as_text(Bytes bytes) { return {reinterpret_cast<const char*>(bytes.data()), bytes.size()}; }
+inline std::string_view as_text(Bytes bytes) {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
 
 }  // namespace faultline

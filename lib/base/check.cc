@@ -15,7 +15,9 @@ constinit thread_local Context context;
 
 }  // namespace
 
-void set_check_context(CheckContextPrinter printer, void* state) noexcept { context = {printer, state}; }
+void set_check_context(CheckContextPrinter printer, void* state) noexcept {
+  context = {printer, state};
+}
 
 void check_failed(const char* expression, const char* file, int line) noexcept {
   std::fprintf(stderr, "ENSURE failed: %s\n  at %s:%d\n", expression, file, line);

@@ -9,7 +9,8 @@
 
 namespace faultline {
 
-static_assert(std::endian::native == std::endian::little, "the byte swaps below assume a little-endian machine");
+static_assert(std::endian::native == std::endian::little,
+              "the byte swaps below assume a little-endian machine");
 
 template <std::unsigned_integral U>
 constexpr U byte_swapped(U value) {

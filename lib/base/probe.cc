@@ -19,7 +19,8 @@ const Probe* find_probe(std::span<const Probe* const> catalog, std::string_view 
   return found == catalog.end() ? nullptr : *found;
 }
 
-ProbeListener::ProbeListener(Hear hear) : hear_(std::move(hear)), older_(std::exchange(youngest_listener, &hear_)) {}
+ProbeListener::ProbeListener(Hear hear)
+    : hear_(std::move(hear)), older_(std::exchange(youngest_listener, &hear_)) {}
 ProbeListener::~ProbeListener() { youngest_listener = older_; }
 
 }  // namespace faultline

@@ -2,9 +2,10 @@
 // reachable(probes::...). The models are FoundationDB's CODE_PROBE and the reachability assertions
 // of Antithesis.
 //
-// A hunt steers towards probes and lists those that it never reached. A fault can wait for a probe (`when` in
-// docs/testing/scenarios.md). Pure cores have no Env, so the listener belongs to the thread, as the context of ENSURE does.
-// Nothing flows back to the code that has the probe. Outside a simulated run there is no listener.
+// A hunt steers towards probes and lists those that it never reached. A fault can wait for a probe
+// (`when` in docs/testing/scenarios.md). Pure cores have no Env, so the listener belongs to the
+// thread, as the context of ENSURE does. Nothing flows back to the code that has the probe. Outside
+// a simulated run there is no listener.
 //
 // Each system lists its probes in a catalog of its own, such as broker/catalog/probes.h.
 #pragma once
@@ -20,7 +21,7 @@ namespace faultline {
 struct Probe {
   std::string_view name;
   std::string_view meaning;
-  bool on_client = false;  // Whether the probe is in a client rather than a server.
+  bool on_client = false;    // Whether the probe is in a client rather than a server.
   bool has_subject = false;  // Whether reachable() is told which other node is involved.
 };
 

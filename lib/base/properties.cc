@@ -18,7 +18,9 @@ std::string_view take_line(std::string_view& text) {
 }
 
 /// Returns whether the line ends with an unescaped backslash.
-bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
+bool is_continued(std::string_view line) {
+  return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1;
+}
 
 char meaning_of_escape(char letter) {
   switch (letter) {
@@ -40,7 +42,8 @@ std::string unescaped(std::string_view value) {
 }
 
 // The error does not quote the line, because it may be part of a password or a key.
-Result<> visit_line(std::string_view line, std::size_t number, const NumberedPropertyVisitor& visit) {
+Result<> visit_line(std::string_view line, std::size_t number,
+                    const NumberedPropertyVisitor& visit) {
   line = without_blanks(line);
   const std::size_t key_end = line.find_first_of("=: \t");
   if (key_end == std::string_view::npos) return Error(Errc::malformed, "expected key=value");
@@ -51,12 +54,15 @@ Result<> visit_line(std::string_view line, std::size_t number, const NumberedPro
 
 }  // namespace
 
-Result<> parse_properties(std::string_view file_name, std::string_view text, const PropertyVisitor& visit) {
-  return parse_numbered_properties(file_name, text,
-                                   [&](std::string_view key, std::string_view value, std::size_t) { return visit(key, value); });
+Result<> parse_properties(std::string_view file_name, std::string_view text,
+                          const PropertyVisitor& visit) {
+  return parse_numbered_properties(
+      file_name, text,
+      [&](std::string_view key, std::string_view value, std::size_t) { return visit(key, value); });
 }
 
-Result<> parse_numbered_properties(std::string_view file_name, std::string_view text, const NumberedPropertyVisitor& visit) {
+Result<> parse_numbered_properties(std::string_view file_name, std::string_view text,
+                                   const NumberedPropertyVisitor& visit) {
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   for (std::size_t lines_read = 0; !text.empty();) {
@@ -69,8 +75,9 @@ Result<> parse_numbered_properties(std::string_view file_name, std::string_view 
     }
     const Result<> visited = visit_line(joined, line_number, visit);
     if (visited) continue;
-    return Error(Errc::invalid_argument,
-                 std::string(file_name) + ":" + std::to_string(line_number) + ": " + visited.error().detail);
+    return Error(
+        Errc::invalid_argument,
+        std::string(file_name) + ":" + std::to_string(line_number) + ": " + visited.error().detail);
   }
   return {};
 }

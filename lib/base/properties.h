@@ -16,10 +16,13 @@ using PropertyVisitor = std::function<Result<>(std::string_view key, std::string
 
 /// Calls `visit` for each pair, in order. Errors: invalid_argument, with "FILE:LINE: " followed by
 /// the syntax error or the message from `visit`.
-Result<> parse_properties(std::string_view file_name, std::string_view text, const PropertyVisitor& visit);
+Result<> parse_properties(std::string_view file_name, std::string_view text,
+                          const PropertyVisitor& visit);
 
 /// Like PropertyVisitor, but also gets the number of the pair's first line, counted from 1.
-using NumberedPropertyVisitor = std::function<Result<>(std::string_view key, std::string_view value, std::size_t line)>;
-Result<> parse_numbered_properties(std::string_view file_name, std::string_view text, const NumberedPropertyVisitor& visit);
+using NumberedPropertyVisitor =
+    std::function<Result<>(std::string_view key, std::string_view value, std::size_t line)>;
+Result<> parse_numbered_properties(std::string_view file_name, std::string_view text,
+                                   const NumberedPropertyVisitor& visit);
 
 }  // namespace faultline

@@ -33,7 +33,7 @@ constexpr std::uint64_t minus_ln_table_entry(unsigned index) {
     }
   }
   const std::uint64_t minus_log2 = (shifts << 24) - log2_fraction;  // The unit is 1/2^24.
-  constexpr std::uint64_t ln2 = 11629080;  // The unit is 1/2^24.
+  constexpr std::uint64_t ln2 = 11629080;                           // The unit is 1/2^24.
   return ((minus_log2 * ln2) >> 24) * exponential_unit >> 24;
 }
 
@@ -53,7 +53,8 @@ std::uint64_t hash_text(std::string_view text, std::uint64_t seed) {
     if (count == sizeof(word)) {
       std::memcpy(&word, text.data(), sizeof(word));
     } else {
-      for (std::size_t i = 0; i < count; ++i) word |= std::uint64_t{static_cast<unsigned char>(text[i])} << (8 * i);
+      for (std::size_t i = 0; i < count; ++i)
+        word |= std::uint64_t{static_cast<unsigned char>(text[i])} << (8 * i);
     }
     hash = mix64(hash ^ word, 0x4b33a62ed433d4a3u) ^ (hash << 1);
     text.remove_prefix(count);
@@ -83,8 +84,8 @@ Duration RandomStream::exponential(Duration mean) {
     units += ln256;
   }
   __extension__ using Wide = unsigned __int128;
-  return Duration(
-      static_cast<std::int64_t>(static_cast<Wide>(units) * static_cast<std::uint64_t>(mean.count()) / exponential_unit));
+  return Duration(static_cast<std::int64_t>(
+      static_cast<Wide>(units) * static_cast<std::uint64_t>(mean.count()) / exponential_unit));
 }
 
 }  // namespace faultline

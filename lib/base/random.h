@@ -1,4 +1,5 @@
-// Counter-based named random streams (after Salmon et al., "Parallel random numbers: as easy as 1, 2, 3", SC'11).
+// Counter-based named random streams (after Salmon et al., "Parallel random numbers: as easy as 1,
+// 2, 3", SC'11).
 //
 // A random value is a pure function of (seed, stream name, number of values that the stream has
 // produced). Removing one consumer of randomness from a run therefore changes no other consumer's
@@ -49,14 +50,16 @@ class RandomStream {
  public:
   RandomStream() = default;
   /// Requires: `salt` stays valid as long as the stream is used.
-  explicit RandomStream(std::uint64_t key, const std::uint64_t* salt = &no_salt) : key_(key), salt_(salt) {}
+  explicit RandomStream(std::uint64_t key, const std::uint64_t* salt = &no_salt)
+      : key_(key), salt_(salt) {}
 
   /// Returns 64 uniformly distributed bits.
   std::uint64_t next() {
     const std::uint64_t key = key_ ^ *salt_;
     // Two rounds are needed, because a single multiplication shows patterns for consecutive
     // counters.
-    const std::uint64_t round = mix64(key ^ 0x9e3779b97f4a7c15u, ++counter_ * 0xd6e8feb86659fd93u ^ key);
+    const std::uint64_t round =
+        mix64(key ^ 0x9e3779b97f4a7c15u, ++counter_ * 0xd6e8feb86659fd93u ^ key);
     return mix64(round ^ 0xa0761d6478bd642fu, key ^ 0xe7037ed1a0b428dbu);
   }
 
@@ -70,7 +73,9 @@ class RandomStream {
   /// Returns a uniformly distributed value in [low, high], including both ends. Requires: low <=
   /// high.
   std::int64_t between(std::int64_t low, std::int64_t high);
-  Duration between(Duration low, Duration high) { return Duration(between(low.count(), high.count())); }
+  Duration between(Duration low, Duration high) {
+    return Duration(between(low.count(), high.count()));
+  }
 
   /// Returns true with probability `ratio`.
   bool chance(Ratio ratio) { return below(ratio.denominator) < ratio.numerator; }
@@ -106,10 +111,15 @@ class RandomStream {
 class RandomSource {
  public:
   /// Requires: `salt` stays valid as long as any stream of the family is used.
-  explicit RandomSource(std::uint64_t seed, const std::uint64_t* salt = &no_salt) : seed_(seed), salt_(salt) {}
+  explicit RandomSource(std::uint64_t seed, const std::uint64_t* salt = &no_salt)
+      : seed_(seed), salt_(salt) {}
 
-  RandomStream stream(std::string_view name) const { return RandomStream(hash_text(name, seed_), salt_); }
-  RandomSource child(std::string_view name) const { return RandomSource(hash_text(name, seed_ ^ 0x5851f42d4c957f2du), salt_); }
+  RandomStream stream(std::string_view name) const {
+    return RandomStream(hash_text(name, seed_), salt_);
+  }
+  RandomSource child(std::string_view name) const {
+    return RandomSource(hash_text(name, seed_ ^ 0x5851f42d4c957f2du), salt_);
+  }
   std::uint64_t seed() const { return seed_; }
 
  private:

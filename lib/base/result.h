@@ -16,25 +16,25 @@ namespace faultline {
 
 enum class Errc : std::uint8_t {
   none,
-  cancelled,  // The task was cancelled or its node crashed. This state is permanent.
-  timed_out,  // The deadline passed. A write may still take effect later.
+  cancelled,           // The task was cancelled or its node crashed. This state is permanent.
+  timed_out,           // The deadline passed. A write may still take effect later.
   connection_refused,  // No process listens at the address.
-  connection_reset,  // The peer or the network broke the connection.
-  unreachable,  // There is no route, or the host is unknown.
-  closed,  // The object was used after a close or a shutdown.
+  connection_reset,    // The peer or the network broke the connection.
+  unreachable,         // There is no route, or the host is unknown.
+  closed,              // The object was used after a close or a shutdown.
   address_in_use,
   not_found,
   already_exists,
   not_a_directory,
   directory_not_empty,
-  locked,  // Another process holds the data directory.
-  no_space,  // The disk is full, or the quota is used up.
-  read_only,  // The disk refuses all changes.
-  io_error,  // The device failed.
-  corrupt,  // Bytes on the disk fail their integrity check.
-  malformed,  // External input cannot be parsed.
-  truncated,  // The input ends in the middle of a value.
-  too_large,  // A value exceeds a stated limit.
+  locked,       // Another process holds the data directory.
+  no_space,     // The disk is full, or the quota is used up.
+  read_only,    // The disk refuses all changes.
+  io_error,     // The device failed.
+  corrupt,      // Bytes on the disk fail their integrity check.
+  malformed,    // External input cannot be parsed.
+  truncated,    // The input ends in the middle of a value.
+  too_large,    // A value exceeds a stated limit.
   unsupported,  // This build lacks the version, codec or feature.
   invalid_argument,
   resource_exhausted,  // Descriptors, connections or a memory budget have run out.
@@ -44,15 +44,16 @@ enum class Errc : std::uint8_t {
 /// Returns the lower-case name of `code`, as in the enum.
 std::string_view to_string(Errc code) noexcept;
 
-/// Every function that can fail handles errors in a dozen places. The functions of Error are cold, so that the compiler moves
-/// those places away from the code that runs when nothing fails.
+/// Every function that can fail handles errors in a dozen places. The functions of Error are cold,
+/// so that the compiler moves those places away from the code that runs when nothing fails.
 struct Error {
   Errc code = Errc::none;
   bool injected = false;  // Whether the simulator injected the error.
-  std::string detail;  // A text for people that names the file, the field or the expected value.
+  std::string detail;     // A text for people that names the file, the field or the expected value.
 
   [[gnu::cold]] Error() noexcept;
-  [[gnu::cold]] Error(Errc error_code, std::string error_detail = {}, bool was_injected = false) noexcept;
+  [[gnu::cold]] Error(Errc error_code, std::string error_detail = {},
+                      bool was_injected = false) noexcept;
   [[gnu::cold]] Error(const Error& other);
   [[gnu::cold]] Error(Error&& other) noexcept;
   [[gnu::cold]] Error& operator=(const Error& other);
@@ -65,7 +66,8 @@ struct Error {
 /// Returns text such as "io_error: segment 00000000000000000000.log (injected)".
 std::string to_string(const Error& error);
 
-/// Ends the process, because the program has read the value of a Result that holds `error`. Each type of error has an overload.
+/// Ends the process, because the program has read the value of a Result that holds `error`. Each
+/// type of error has an overload.
 [[noreturn, gnu::cold]] void missing_value(const Error& error, const char* file, int line);
 
 namespace result_detail {
@@ -81,7 +83,8 @@ struct NoValue {};
 
 }  // namespace result_detail
 
-/// A T, or the E that says why there is none. It converts implicitly from either. Result<> holds no value when it succeeds.
+/// A T, or the E that says why there is none. It converts implicitly from either. Result<> holds no
+/// value when it succeeds.
 ///
 /// Hundreds of types are wrapped in a Result, so this class is written to be cheap to compile
 /// (docs/internals/decisions/0025-build-time.md).
@@ -97,20 +100,22 @@ class Result {
   Result() : value_(), has_value_(true) {}
 
   template <class From = Value>
-    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> && result_detail::Converts<From, Value> &&
-             !result_detail::Constructs<From, E>)
+    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> &&
+             result_detail::Converts<From, Value> && !result_detail::Constructs<From, E>)
   Result(From&& value) : value_(static_cast<From&&>(value)), has_value_(true) {}
 
   template <class From = E, class = void>
-    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> && result_detail::Converts<From, E> &&
-             !result_detail::Constructs<From, Value>)
+    requires(!std::is_same_v<const std::remove_reference_t<From>, const Result> &&
+             result_detail::Converts<From, E> && !result_detail::Constructs<From, Value>)
   Result(From&& error) : error_(static_cast<From&&>(error)), has_value_(false) {}
 
   /// Holds `value` as the value, even if it could be converted to an error.
-  Result(std::in_place_t /*tag*/, Value value) : value_(static_cast<Value&&>(value)), has_value_(true) {}
+  Result(std::in_place_t /*tag*/, Value value)
+      : value_(static_cast<Value&&>(value)), has_value_(true) {}
 
   template <class OtherT, class OtherE>
-    requires(result_detail::Converts<typename Result<OtherT, OtherE>::Value, Value> && result_detail::Converts<OtherE, E>)
+    requires(result_detail::Converts<typename Result<OtherT, OtherE>::Value, Value> &&
+             result_detail::Converts<OtherE, E>)
   Result(Result<OtherT, OtherE> other) {
     construct(static_cast<Result<OtherT, OtherE>&&>(other));
   }
@@ -170,7 +175,8 @@ class Result {
   void construct(Other&& other) {
     has_value_ = other.has_value_;
     if (has_value_) {
-      ::new (static_cast<void*>(&value_)) Value(static_cast<decltype(other.value_)&&>(other.value_));
+      ::new (static_cast<void*>(&value_))
+          Value(static_cast<decltype(other.value_)&&>(other.value_));
     } else {
       ::new (static_cast<void*>(&error_)) E(static_cast<decltype(other.error_)&&>(other.error_));
     }

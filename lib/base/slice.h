@@ -1,8 +1,10 @@
-// Slice: shared ownership of a run of bytes; Buffer: sole ownership of bytes that are still being filled.
+// Slice: shared ownership of a run of bytes; Buffer: sole ownership of bytes that are still being
+// filled.
 //
-// A produce request is received into one Buffer, frozen, cut into Slices, and those same bytes go to the disk and to consumers;
-// nothing is copied on the way. A disk write keeps its Slices alive until the device has finished, which may be after the caller
-// has given up. The reference count is atomic, since the last owner may be the file thread.
+// A produce request is received into one Buffer, frozen, cut into Slices, and those same bytes go
+// to the disk and to consumers; nothing is copied on the way. A disk write keeps its Slices alive
+// until the device has finished, which may be after the caller has given up. The reference count is
+// atomic, since the last owner may be the file thread.
 #pragma once
 
 #include <atomic>
@@ -64,7 +66,9 @@ class Slice {
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
   Bytes bytes() const { return {data_, size_}; }
-  operator Bytes() const { return bytes(); }  // NOLINT(google-explicit-constructor): a Slice is bytes
+  operator Bytes() const {
+    return bytes();
+  }  // NOLINT(google-explicit-constructor): a Slice is bytes
   std::uint8_t operator[](std::size_t index) const { return data_[index]; }
 
   /// How much memory this keeps alive: the whole buffer of which the bytes are a part.
@@ -92,7 +96,8 @@ class Slice {
 
  private:
   friend class Buffer;
-  Slice(detail::SliceBlock* block, const std::uint8_t* data, std::size_t size) : block_(block), data_(data), size_(size) {}
+  Slice(detail::SliceBlock* block, const std::uint8_t* data, std::size_t size)
+      : block_(block), data_(data), size_(size) {}
 
   detail::SliceBlock* block_ = nullptr;
   const std::uint8_t* data_ = nullptr;
@@ -104,7 +109,8 @@ class Buffer {
   Buffer() = default;
   /// Allocates `size` uninitialised bytes.
   explicit Buffer(std::size_t size) : block_(detail::SliceBlock::allocate(size)), size_(size) {}
-  Buffer(Buffer&& other) noexcept : block_(std::exchange(other.block_, nullptr)), size_(std::exchange(other.size_, 0)) {}
+  Buffer(Buffer&& other) noexcept
+      : block_(std::exchange(other.block_, nullptr)), size_(std::exchange(other.size_, 0)) {}
   Buffer& operator=(Buffer&& other) noexcept {
     std::swap(block_, other.block_);
     std::swap(size_, other.size_);

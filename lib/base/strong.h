@@ -23,8 +23,12 @@ class Strong {
     ++value_;
     return *this;
   }
-  friend constexpr Strong operator+(Strong id, Rep distance) { return Strong(static_cast<Rep>(id.value_ + distance)); }
-  friend constexpr Rep operator-(Strong a, Strong b) { return static_cast<Rep>(a.value_ - b.value_); }
+  friend constexpr Strong operator+(Strong id, Rep distance) {
+    return Strong(static_cast<Rep>(id.value_ + distance));
+  }
+  friend constexpr Rep operator-(Strong a, Strong b) {
+    return static_cast<Rep>(a.value_ - b.value_);
+  }
 
  private:
   Rep value_{};
@@ -34,5 +38,7 @@ class Strong {
 
 template <class Tag, class Rep>
 struct std::hash<faultline::Strong<Tag, Rep>> {
-  std::size_t operator()(const faultline::Strong<Tag, Rep>& id) const noexcept { return std::hash<Rep>{}(id.value()); }
+  std::size_t operator()(const faultline::Strong<Tag, Rep>& id) const noexcept {
+    return std::hash<Rep>{}(id.value());
+  }
 };

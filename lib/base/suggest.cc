@@ -6,7 +6,8 @@
 namespace faultline {
 namespace {
 
-// Longer words are not typing mistakes. They may come from a peer, and each letter costs time in edit_distance().
+// Longer words are not typing mistakes. They may come from a peer, and each letter costs time in
+// edit_distance().
 constexpr std::size_t mistyped_letters_max = 100;
 
 }  // namespace

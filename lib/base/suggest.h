@@ -12,8 +12,9 @@ namespace faultline {
 /// proportional to the product of the lengths.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
-/// The candidate with the smallest edit distance to `word`, or "" if none is near: when more than a third of the
-/// word's letters, and more than two, would have to change. Also "" for very long words.
+/// The candidate with the smallest edit distance to `word`, or "" if none is near: when more than a
+/// third of the word's letters, and more than two, would have to change. Also "" for very long
+/// words.
 std::string_view closest_word(std::string_view word, std::span<const std::string_view> candidates);
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
-// Two kinds of time that never mix: Time is monotonic and orders what one node does, WallTime is what goes into records.
-// Neither type can read a clock; only Clock (runtime/env.h) can, so that no code above the seam has an ambient "now".
+// Two kinds of time that never mix: Time is monotonic and orders what one node does, WallTime is
+// what goes into records. Neither type can read a clock; only Clock (runtime/env.h) can, so that no
+// code above the seam has an ambient "now".
 #pragma once
 
 #include <chrono>
@@ -38,9 +39,11 @@ constexpr std::int64_t to_unix_ms(WallTime time) {
 
 /// Returns `time + delay`, saturating at no_deadline.
 constexpr Time after(Time time, Duration delay) {
-  return delay >= no_deadline - time && time.time_since_epoch().count() >= 0 ? no_deadline : time + delay;
+  return delay >= no_deadline - time && time.time_since_epoch().count() >= 0 ? no_deadline
+                                                                             : time + delay;
 }
 
-using namespace std::chrono_literals;  // NOLINT(google-global-names-in-headers): 5ms reads better than a constructor
+using namespace std::chrono_literals;  // NOLINT(google-global-names-in-headers): 5ms reads better
+                                       // than a constructor
 
 }  // namespace faultline

@@ -18,7 +18,8 @@ std::size_t utf8_character_bytes(std::string_view text) {
   if (first == 0xed) highest = 0x9f;
   if (first == 0xf4) highest = 0x8f;
   for (const char next : text.substr(1, length - 1)) {
-    if (static_cast<unsigned char>(next) < lowest || static_cast<unsigned char>(next) > highest) return 0;
+    if (static_cast<unsigned char>(next) < lowest || static_cast<unsigned char>(next) > highest)
+      return 0;
     lowest = 0x80;
     highest = 0xbf;
   }

@@ -5,8 +5,10 @@
 namespace faultline {
 namespace {
 
-constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr std::size_t text_length = 22;  // 21 characters hold 6 bits each, and the last character holds the remaining 2 bits.
+constexpr std::string_view alphabet =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+// 21 characters hold 6 bits each, and the last character holds the remaining 2 bits.
+constexpr std::size_t text_length = 22;
 
 }  // namespace
 
@@ -36,21 +38,24 @@ std::string to_string(const Uuid& id) {
 }
 
 Result<Uuid> parse_uuid(std::string_view text) {
-  if (text.size() != text_length) return Error(Errc::malformed, "expected 22 letters for an id, got '" + std::string(text) + "'");
+  if (text.size() != text_length)
+    return Error(Errc::malformed, "expected 22 letters for an id, got '" + std::string(text) + "'");
   Uuid id;
   std::uint32_t bits = 0;
   unsigned held = 0;
   std::size_t filled = 0;
   for (const char letter : text) {
     const std::size_t value = alphabet.find(letter);
-    if (value == std::string_view::npos) return Error(Errc::malformed, "'" + std::string(1, letter) + "' in an id");
+    if (value == std::string_view::npos)
+      return Error(Errc::malformed, "'" + std::string(1, letter) + "' in an id");
     bits = (bits << 6) | static_cast<std::uint32_t>(value);
     held += 6;
     if (held < 8) continue;
     held -= 8;
     id.bytes[filled++] = static_cast<std::uint8_t>(bits >> held);
   }
-  if ((bits & ((1u << held) - 1)) != 0) return Error(Errc::malformed, "bits beyond the last byte of an id");
+  if ((bits & ((1u << held) - 1)) != 0)
+    return Error(Errc::malformed, "bits beyond the last byte of an id");
   return id;
 }
 

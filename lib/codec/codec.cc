@@ -12,7 +12,9 @@ namespace faultline::codec {
 namespace {
 
 void* part(void* object, std::size_t offset) { return static_cast<char*>(object) + offset; }
-const void* part(const void* object, std::size_t offset) { return static_cast<const char*>(object) + offset; }
+const void* part(const void* object, std::size_t offset) {
+  return static_cast<const char*>(object) + offset;
+}
 
 template <class T>
 const T& as(const void* value) {
@@ -32,7 +34,8 @@ Integer bits_of(const void* value) {
 /// Returns a lower bound on the encoded size of one value, which is used to check array counts.
 std::size_t bytes_min(const WireType& type, Format format) {
   if (type.kind <= WireKind::uuid) return type.size;
-  if (type.kind != WireKind::structure) return 1;  // A length or a null marker takes at least one byte.
+  // A length or a null marker takes at least one byte.
+  if (type.kind != WireKind::structure) return 1;
   std::size_t sum = format.flexible ? 1 : 0;
   for (const Field& field : type.fields) {
     if (!field.exists(format.version) || field.is_tagged()) continue;
@@ -78,7 +81,8 @@ Length read_length(Reader& reader, WireKind kind, Format format, std::size_t& le
 
 bool read_struct(Reader& reader, const WireType& type, void* value, Format format);
 
-bool read_array(Reader& reader, const WireType& type, void* value, std::size_t count, Format format) {
+bool read_array(Reader& reader, const WireType& type, void* value, std::size_t count,
+                Format format) {
   if (count == 0 && type.elements(value).count == 0) return true;
   const WireType& element = *type.element;
   if (!reader.begin_array(count, bytes_min(element, format))) return false;
@@ -90,7 +94,8 @@ bool read_array(Reader& reader, const WireType& type, void* value, std::size_t c
 }
 
 /// Reads the contents that follow the length of a string, a blob, records or an array.
-bool read_contents(Reader& reader, const WireType& type, void* value, std::size_t length, Format format) {
+bool read_contents(Reader& reader, const WireType& type, void* value, std::size_t length,
+                   Format format) {
   if (type.kind == WireKind::array) return read_array(reader, type, value, length, format);
   if (type.kind == WireKind::string) return reader.text(length, *static_cast<std::string*>(value));
   if (type.kind == WireKind::blob) return reader.blob(length, *static_cast<Blob*>(value));
@@ -108,7 +113,8 @@ bool read_sized(Reader& reader, const WireType& type, void* value, Format format
   return type.kind == WireKind::records || reader.fail(Errc::malformed, "null");
 }
 
-bool read_optional(Reader& reader, const WireType& type, void* value, bool may_be_null, Format format) {
+bool read_optional(Reader& reader, const WireType& type, void* value, bool may_be_null,
+                   Format format) {
   const WireType& element = *type.element;
   if (element.kind == WireKind::structure) {
     std::int8_t marker = 0;
@@ -117,7 +123,8 @@ bool read_optional(Reader& reader, const WireType& type, void* value, bool may_b
   } else {
     std::size_t length = 0;
     const Length kind = read_length(reader, element.kind, format, length);
-    if (kind == Length::present) return read_contents(reader, element, type.assign(value, 1), length, format);
+    if (kind == Length::present)
+      return read_contents(reader, element, type.assign(value, 1), length, format);
     if (kind == Length::failed) return false;
   }
   type.assign(value, 0);
@@ -133,8 +140,8 @@ bool read_bits(Reader& reader, void* value) {
 }
 
 /// This function is inlined, so that the loop over a struct's fields makes no call for a number.
-[[gnu::always_inline]] inline bool read_field(Reader& reader, WireKind kind, const WireType& type, void* value, bool may_be_null,
-                                              Format format) {
+[[gnu::always_inline]] inline bool read_field(Reader& reader, WireKind kind, const WireType& type,
+                                              void* value, bool may_be_null, Format format) {
   switch (kind) {
     case WireKind::boolean: {
       std::int8_t raw = 0;
@@ -164,10 +171,12 @@ bool read_tagged_field(Reader& reader, const WireType& type, void* value, Format
   std::uint32_t size = 0;
   if (!reader.uvarint(tag) || !reader.uvarint(size)) return false;
   for (const Field& field : type.fields) {
-    if (!field.is_tagged() || static_cast<std::uint32_t>(field.tag) != tag || !field.exists(format.version)) continue;
+    if (!field.is_tagged() || static_cast<std::uint32_t>(field.tag) != tag ||
+        !field.exists(format.version))
+      continue;
     Reader::Scope scope;
-    if (reader.begin_scope(size, scope) && read(reader, *field.type, part(value, field.offset), format) &&
-        reader.end_scope(scope))
+    if (reader.begin_scope(size, scope) &&
+        read(reader, *field.type, part(value, field.offset), format) && reader.end_scope(scope))
       return true;
     reader.failed_inside(field.name);
     return false;
@@ -179,7 +188,8 @@ bool read_struct(Reader& reader, const WireType& type, void* value, Format forma
   for (const Field& field : type.fields) {
     if (field.is_tagged() || !field.exists(format.version)) continue;
     const bool may_be_null = format.version >= field.nullable_since;
-    if (!read_field(reader, field.kind, *field.type, part(value, field.offset), may_be_null, format)) [[unlikely]] {
+    if (!read_field(reader, field.kind, *field.type, part(value, field.offset), may_be_null,
+                    format)) [[unlikely]] {
       reader.failed_inside(field.name);
       return false;
     }
@@ -209,7 +219,9 @@ void write_length(Encoder& encoder, WireKind kind, std::size_t length, Format fo
 std::string_view what_fits(std::string_view text, Format format) {
   if (format.flexible || text.size() <= INT16_MAX) return text;
   std::size_t end = INT16_MAX;
-  const auto continues_character = [&] { return (static_cast<std::uint8_t>(text[end]) & 0xC0) == 0x80; };
+  const auto continues_character = [&] {
+    return (static_cast<std::uint8_t>(text[end]) & 0xC0) == 0x80;
+  };
   while (end > 0 && continues_character()) --end;
   return text.substr(0, end);
 }
@@ -229,14 +241,16 @@ void write_sized(Encoder& encoder, const WireType& type, const void* value, Form
     write_length(encoder, type.kind, as<Records>(value).size(), format);
     for (const Slice& bytes : as<Records>(value).parts()) encoder.splice(bytes);
   } else {
-    const Bytes bytes =
-        type.kind == WireKind::blob ? Bytes(as<Blob>(value)) : as_bytes(what_fits(as<std::string>(value), format));
+    const Bytes bytes = type.kind == WireKind::blob
+                            ? Bytes(as<Blob>(value))
+                            : as_bytes(what_fits(as<std::string>(value), format));
     write_length(encoder, type.kind, bytes.size(), format);
     encoder.bytes(bytes);
   }
 }
 
-void write_optional(Encoder& encoder, const WireType& type, const void* value, bool may_be_null, Format format) {
+void write_optional(Encoder& encoder, const WireType& type, const void* value, bool may_be_null,
+                    Format format) {
   const WireType& element = *type.element;
   const auto [present, count] = type.elements(value);
   if (count == 0 && !may_be_null) return write(encoder, element, type.defaults(), format);
@@ -249,7 +263,8 @@ void write_optional(Encoder& encoder, const WireType& type, const void* value, b
 }
 
 /// This function is inlined for the same reason as read_field().
-[[gnu::always_inline]] inline void write_field(Encoder& encoder, WireKind kind, const WireType& type, const void* value,
+[[gnu::always_inline]] inline void write_field(Encoder& encoder, WireKind kind,
+                                               const WireType& type, const void* value,
                                                bool may_be_null, Format format) {
   switch (kind) {
     case WireKind::boolean:
@@ -287,7 +302,8 @@ void write_tagged_fields(Encoder& encoder, const WireType& type, const void* val
 void write_struct(Encoder& encoder, const WireType& type, const void* value, Format format) {
   for (const Field& field : type.fields) {
     if (field.is_tagged() || !field.exists(format.version)) continue;
-    write_field(encoder, field.kind, *field.type, part(value, field.offset), format.version >= field.nullable_since, format);
+    write_field(encoder, field.kind, *field.type, part(value, field.offset),
+                format.version >= field.nullable_since, format);
   }
   if (!format.flexible) return;
   if (type.has_tagged_fields) return write_tagged_fields(encoder, type, value, format);
@@ -299,7 +315,8 @@ void write_struct(Encoder& encoder, const WireType& type, const void* value, For
 template <class Signed>
 void print_integer(std::string& out, const WireType& type, const void* value) {
   if (type.print != nullptr) return type.print(out, value);
-  out += type.is_unsigned ? std::to_string(bits_of<std::make_unsigned_t<Signed>>(value)) : std::to_string(bits_of<Signed>(value));
+  out += type.is_unsigned ? std::to_string(bits_of<std::make_unsigned_t<Signed>>(value))
+                          : std::to_string(bits_of<Signed>(value));
 }
 
 void print_array(std::string& out, const WireType& type, const void* value, Version version) {
@@ -373,8 +390,10 @@ bool equal_values(const WireType& type, const void* a, const void* b) {
       const auto [first_a, count] = type.elements(a);
       const auto [first_b, count_b] = type.elements(b);
       if (count != count_b) return false;
-      for (std::size_t offset = 0; offset < count * type.element->size; offset += type.element->size) {
-        if (!equal_values(*type.element, part(first_a, offset), part(first_b, offset))) return false;
+      for (std::size_t offset = 0; offset < count * type.element->size;
+           offset += type.element->size) {
+        if (!equal_values(*type.element, part(first_a, offset), part(first_b, offset)))
+          return false;
       }
       return true;
     }

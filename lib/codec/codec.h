@@ -1,5 +1,6 @@
-// Messages to bytes and back. M is a struct with a table of fields (schema.h). The templates here only pass the address of a
-// value and its WireType to the interpreter in codec.cc, so a message adds a table to the program and almost no code.
+// Messages to bytes and back. M is a struct with a table of fields (schema.h). The templates here
+// only pass the address of a value and its WireType to the interpreter in codec.cc, so a message
+// adds a table to the program and almost no code.
 #pragma once
 
 #include <string>
@@ -20,8 +21,9 @@ struct Format {
   bool flexible;
 };
 
-/// Requires: `version` is one of M's. A message that names its own `latest_version` begins at version 0 and is always flexible.
-/// For other messages, their protocol has a function `Format message_format(std::type_identity<M>, Version)` beside them.
+/// Requires: `version` is one of M's. A message that names its own `latest_version` begins at
+/// version 0 and is always flexible. For other messages, their protocol has a function `Format
+/// message_format(std::type_identity<M>, Version)` beside them.
 template <class M>
 Format format_of(Version version) {
   if constexpr (requires { M::latest_version; }) {
@@ -70,7 +72,8 @@ void print_value(std::string& out, const T& value, Version version) {
 /// `records` fields share the reader's bytes.
 ///
 /// Requires: `version` is one that api.h lists for M.
-/// Errors:   truncated, malformed (also when bytes are left over), too_large; the detail is the path of the field.
+/// Errors:   truncated, malformed (also when bytes are left over), too_large; the detail is the
+///           path of the field.
 template <class M>
 Result<M> decode(Reader& reader, Version version) {
   Result<M> message;
@@ -84,7 +87,8 @@ Result<M> decode(const Slice& body, Version version) {
   return decode<M>(reader, version);
 }
 
-/// Appends `message` to `encoder`. Requires: as decode. Fields that `version` does not have are left out.
+/// Appends `message` to `encoder`. Requires: as decode. Fields that `version` does not have are
+/// left out.
 template <class M>
 void encode(Encoder& encoder, const M& message, Version version) {
   write(encoder, wire_type<M>(), &message, format_of<M>(version));

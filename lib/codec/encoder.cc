@@ -21,7 +21,8 @@ void Encoder::splice(const Slice& value) {
 void Encoder::insert_length(std::size_t mark) {
   ENSURE(splices_.empty() || splices_.back().at <= mark);
   const std::size_t length = used_ - mark;
-  uvarint(static_cast<std::uint32_t>(length));  // The length is written after the value, and is then moved in front of the value.
+  // The length is written after the value, and is then moved in front of the value.
+  uvarint(static_cast<std::uint32_t>(length));
   const auto value = buffer_.data() + mark;
   std::rotate(value, value + length, buffer_.data() + used_);
 }

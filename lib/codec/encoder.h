@@ -18,7 +18,8 @@ namespace faultline::codec {
 
 class Encoder {
  public:
-  /// Shorter pieces are copied: below about this size one more entry in a gathered write costs more than the copy.
+  /// Shorter pieces are copied: below about this size one more entry in a gathered write costs more
+  /// than the copy.
   static constexpr std::size_t splice_bytes_min = 512;
 
   explicit Encoder(std::size_t capacity_hint = 256) : buffer_(capacity_hint) {}
@@ -59,7 +60,8 @@ class Encoder {
   /// Writes `value` over the four bytes at `mark`.
   void patch(std::size_t mark, std::int32_t value) { store_be(buffer_.data() + mark, value); }
 
-  /// Moves what was written since `mark` to make room for its length before it. Requires: no splice since.
+  /// Moves what was written since `mark` to make room for its length before it. Requires: no splice
+  /// since.
   void insert_length(std::size_t mark);
 
   /// Returns the encoded bytes in order.
@@ -93,8 +95,8 @@ class Encoder {
 /// The size of each frame's length prefix. The length does not include the prefix.
 inline constexpr std::size_t frame_length_bytes = 4;
 
-/// Writes the frame's length into its first `frame_length_bytes` bytes. Returns: the frame. Requires: the encoder began with that
-/// many bytes of room.
+/// Writes the frame's length into its first `frame_length_bytes` bytes. Returns: the frame.
+/// Requires: the encoder began with that many bytes of room.
 std::vector<Slice> finish_frame(Encoder encoder);
 
 }  // namespace faultline::codec

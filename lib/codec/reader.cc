@@ -7,7 +7,8 @@ bool Reader::long_uvarint(std::uint32_t& value) {
   for (unsigned shift = 0; shift < 35; shift += 7) {
     if (at_ == end_) return fail(Errc::truncated);
     const std::uint8_t byte = *at_++;
-    if (shift == 28 && byte > 0x0f && !lenient_) return fail(Errc::malformed, "varint over 32 bits");
+    if (shift == 28 && byte > 0x0f && !lenient_)
+      return fail(Errc::malformed, "varint over 32 bits");
     result |= static_cast<std::uint32_t>(byte & 0x7f) << shift;
     if (byte < 0x80) {
       value = result;
@@ -53,8 +54,10 @@ bool Reader::skip_tagged_fields() {
 }
 
 bool Reader::begin_array(std::size_t count, std::size_t element_bytes_min) {
-  if (count > remaining() / element_bytes_min) return fail(Errc::truncated, "more elements than bytes");
-  if (count > elements_left_) return fail(Errc::too_large, "too many array elements in one message");
+  if (count > remaining() / element_bytes_min)
+    return fail(Errc::truncated, "more elements than bytes");
+  if (count > elements_left_)
+    return fail(Errc::too_large, "too many array elements in one message");
   elements_left_ -= count;
   return true;
 }

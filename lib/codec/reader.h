@@ -6,10 +6,11 @@
 // invalid field ("topic_data.partition_data.records"), which is collected only while a failure
 // unwinds.
 //
-// Memory is bounded too. An array's count must fit the bytes that are left, and one message may hold at most
-// `max_array_elements` in all its arrays: a decoded element can be fifty times as large as its bytes, and without that limit
-// a 100 MiB frame of empty strings would become gigabytes. Code that reads what this program has written can lift that limit.
-// Tagged fields count as elements. The bytes of all strings, which are copied, can be limited too.
+// Memory is bounded too. An array's count must fit the bytes that are left, and one message may
+// hold at most `max_array_elements` in all its arrays: a decoded element can be fifty times as
+// large as its bytes, and without that limit a 100 MiB frame of empty strings would become
+// gigabytes. Code that reads what this program has written can lift that limit. Tagged fields count
+// as elements. The bytes of all strings, which are copied, can be limited too.
 //
 // A reader is strict, unless it is told that the bytes come from a Kafka client. Kafka clients are
 // tested only against Kafka's decoder, and some depend on its leniency.
@@ -30,7 +31,8 @@ inline constexpr std::size_t max_array_elements = 1u << 20;
 
 class Reader {
  public:
-  explicit Reader(Slice bytes, std::size_t elements_max = max_array_elements, std::size_t text_bytes_max = SIZE_MAX)
+  explicit Reader(Slice bytes, std::size_t elements_max = max_array_elements,
+                  std::size_t text_bytes_max = SIZE_MAX)
       : bytes_(std::move(bytes)),
         at_(bytes_.data()),
         end_(at_ + bytes_.size()),
@@ -94,11 +96,14 @@ class Reader {
     return view(count, ignored);
   }
 
-  /// Skips a section of tagged fields that this program does not know: a count, then tag, size and bytes of each.
+  /// Skips a section of tagged fields that this program does not know: a count, then tag, size and
+  /// bytes of each.
   bool skip_tagged_fields();
 
   /// Returns all remaining bytes.
-  Slice rest() const { return bytes_.part(static_cast<std::size_t>(at_ - bytes_.data()), remaining()); }
+  Slice rest() const {
+    return bytes_.part(static_cast<std::size_t>(at_ - bytes_.data()), remaining());
+  }
 
   /// Charges `count` elements of at least `element_bytes_min` bytes each to this message.
   bool begin_array(std::size_t count, std::size_t element_bytes_min);

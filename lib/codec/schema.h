@@ -3,15 +3,17 @@
 //
 //   template <class Self>
 //   static constexpr auto fields() {
-//     return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)));
+//     return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id,
+//     since(13)));
 //   }
 //
-// The compiler turns this table into constant data, a WireType (tables.h). One decoder, one encoder and one printer interpret
-// that data for all messages (codec.cc), and so does the generator of the property tests. The table is a template so that a
-// header that is only included costs nothing.
+// The compiler turns this table into constant data, a WireType (tables.h). One decoder, one encoder
+// and one printer interpret that data for all messages (codec.cc), and so does the generator of the
+// property tests. The table is a template so that a header that is only included costs nothing.
 //
-// A field that does not exist in some version keeps its default member initializer when decoded and is left out when encoded;
-// a tagged field is left out while it equals that default. The C++ type says the rest: std::optional is nullable.
+// A field that does not exist in some version keeps its default member initializer when decoded and
+// is left out when encoded; a tagged field is left out while it equals that default. The C++ type
+// says the rest: std::optional is nullable.
 #pragma once
 
 #include <array>
@@ -58,7 +60,8 @@ struct Field {
   WireKind kind;  // A copy of type->kind, so that the codec need not load `type` for a number.
   Version since = 0;
   Version until = never - 1;
-  Version nullable_since = 0;  // The first version that allows null, if the member is a std::optional.
+  /// The first version that allows null, if the member is a std::optional.
+  Version nullable_since = 0;
   int tag = -1;
   const char* name = nullptr;
 
@@ -143,7 +146,10 @@ constexpr std::uint16_t offset_of(T Owner::* member) {
 
 template <class Owner, class T, class... Options>
 constexpr Field field(const char* name, T Owner::* member, Options... options) {
-  Field result{.type = &Described<T>::type, .offset = offset_of(member), .kind = Described<T>::type.kind, .name = name};
+  Field result{.type = &Described<T>::type,
+               .offset = offset_of(member),
+               .kind = Described<T>::type.kind,
+               .name = name};
   (options.apply(result), ...);
   return result;
 }

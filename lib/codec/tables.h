@@ -46,8 +46,9 @@ struct Described {
     if constexpr (std::is_same_v<T, Uuid>) return WireKind::uuid;
     if constexpr (std::is_same_v<T, std::string>) return WireKind::string;
     if constexpr (std::is_same_v<T, Records>) return WireKind::records;
-    static_assert(std::is_integral_v<T> || std::is_enum_v<T> || std::is_same_v<T, double> || std::is_same_v<T, Uuid> ||
-                      std::is_same_v<T, std::string> || std::is_same_v<T, Records>,
+    static_assert(std::is_integral_v<T> || std::is_enum_v<T> || std::is_same_v<T, double> ||
+                      std::is_same_v<T, Uuid> || std::is_same_v<T, std::string> ||
+                      std::is_same_v<T, Records>,
                   "the codec does not know this type");
     switch (sizeof(T)) {
       case 1: return WireKind::int8;
@@ -60,7 +61,10 @@ struct Described {
   static constexpr WireType describe() {
     if constexpr (requires { T::template fields<T>(); }) {
       constexpr bool has_tags = any_tagged(field_table<T>);
-      WireType result{.kind = WireKind::structure, .has_tagged_fields = has_tags, .size = sizeof(T), .fields = field_table<T>};
+      WireType result{.kind = WireKind::structure,
+                      .has_tagged_fields = has_tags,
+                      .size = sizeof(T),
+                      .fields = field_table<T>};
       if constexpr (has_tags) result.defaults = defaults_of<T>;
       return result;
     } else {
@@ -68,7 +72,9 @@ struct Described {
       if constexpr (std::is_enum_v<T>) {
         result.is_unsigned = std::is_unsigned_v<std::underlying_type_t<T>>;
         if constexpr (requires(T value) { to_string(value); })
-          result.print = [](std::string& out, const void* value) { out += to_string(*static_cast<const T*>(value)); };
+          result.print = [](std::string& out, const void* value) {
+            out += to_string(*static_cast<const T*>(value));
+          };
       }
       return result;
     }
@@ -90,7 +96,8 @@ struct Described<std::vector<T>> {
   }
   static void* assign(void* container, std::size_t count) {
     auto& array = *static_cast<std::vector<T>*>(container);
-    std::vector<T>(count).swap(array);  // Calling resize() would also instantiate the code that moves elements.
+    // Calling resize() would also instantiate the code that moves elements.
+    std::vector<T>(count).swap(array);
     return array.data();
   }
   static constexpr WireType type{.kind = WireKind::array,
@@ -102,7 +109,8 @@ struct Described<std::vector<T>> {
 
 template <class T>
 struct Described<std::optional<T>> {
-  static_assert(Described<T>::type.kind >= WireKind::string, "only what has a length, and a struct, can be null");
+  static_assert(Described<T>::type.kind >= WireKind::string,
+                "only what has a length, and a struct, can be null");
 
   static WireType::Elements elements(const void* container) {
     const auto& optional = *static_cast<const std::optional<T>*>(container);

@@ -2,7 +2,8 @@
 
 namespace faultline::codec {
 
-const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t* end, std::int64_t& value) {
+const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t* end,
+                                     std::int64_t& value) {
   std::uint64_t raw = 0;
   for (unsigned shift = 0; shift < 70; shift += 7) {
     if (at == end) return nullptr;

@@ -13,23 +13,29 @@ constexpr std::uint64_t zigzag(std::int64_t value) {
   return (static_cast<std::uint64_t>(value) << 1) ^ static_cast<std::uint64_t>(value >> 63);
 }
 
-constexpr std::int64_t unzigzag(std::uint64_t raw) { return static_cast<std::int64_t>((raw >> 1) ^ (~(raw & 1) + 1)); }
+constexpr std::int64_t unzigzag(std::uint64_t raw) {
+  return static_cast<std::int64_t>((raw >> 1) ^ (~(raw & 1) + 1));
+}
 
 /// The slow path of read_varint, for three or more bytes or truncated input.
-const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t* end, std::int64_t& value);
+const std::uint8_t* read_long_varint(const std::uint8_t* at, const std::uint8_t* end,
+                                     std::int64_t& value);
 
 /// Reads a varint from [at, end). Returns: the end of the varint, or nullptr if it is truncated or
 /// longer than 64 bits.
 ///
-/// A broker reads seven of these per record that it accepts, almost all of them of one or two bytes.
-inline const std::uint8_t* read_varint(const std::uint8_t* at, const std::uint8_t* end, std::int64_t& value) {
+/// A broker reads seven of these per record that it accepts, almost all of them of one or two
+/// bytes.
+inline const std::uint8_t* read_varint(const std::uint8_t* at, const std::uint8_t* end,
+                                       std::int64_t& value) {
   if (end - at >= 2) [[likely]] {
     if (at[0] < 0x80) {
       value = unzigzag(at[0]);
       return at + 1;
     }
     if (at[1] < 0x80) {
-      value = unzigzag(static_cast<std::uint64_t>(at[0] & 0x7f) | static_cast<std::uint64_t>(at[1]) << 7);
+      value = unzigzag(static_cast<std::uint64_t>(at[0] & 0x7f) | static_cast<std::uint64_t>(at[1])
+                                                                      << 7);
       return at + 2;
     }
   }

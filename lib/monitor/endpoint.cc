@@ -28,7 +28,8 @@ Result<HttpRequest> read_request(Stream& stream, std::string& received, Time dea
   }
 }
 
-/// TCP may discard a response if its socket is closed with unread bytes. So this waits for the peer to close first.
+/// TCP may discard a response if its socket is closed with unread bytes. So this waits for the peer
+/// to close first.
 Result<> wait_for_end(Stream& stream, Time deadline) {
   TRY(stream.shutdown_write());
   std::array<std::uint8_t, 1024> ignored{};
@@ -41,20 +42,26 @@ Result<> wait_for_end(Stream& stream, Time deadline) {
 }
 
 void write_common_metrics(MetricsPage& page, const MonitoredServer& server, const Tasks& tasks) {
-  page.gauge("faultline_ready", "1 if /ready responds with 200.").add(server.why_not_ready().empty());
-  page.counter("faultline_busy_seconds_total", "Time for which the thread that serves requests has worked.")
+  page.gauge("faultline_ready", "1 if /ready responds with 200.")
+      .add(server.why_not_ready().empty());
+  page.counter("faultline_busy_seconds_total",
+               "Time for which the thread that serves requests has worked.")
       .add(std::chrono::duration<double>(tasks.busy_time()).count());
 
   const Histories histories = server.histories();
-  page.gauge("faultline_quorum_other_history_nodes", "Nodes that have lately shown this node another history than its own.")
+  page.gauge("faultline_quorum_other_history_nodes",
+             "Nodes that have lately shown this node another history than its own.")
       .add(histories.other_nodes);
-  page.gauge("faultline_quorum_left_out", "1 if this node serves no client, because the majority has another history.")
+  page.gauge("faultline_quorum_left_out",
+             "1 if this node serves no client, because the majority has another history.")
       .add(histories.is_left_out);
 
   if (!server.certificates) return;
-  Metric& expiry = page.gauge("faultline_certificate_expiry_timestamp_seconds", "When the certificate of a listener expires.");
+  Metric& expiry = page.gauge("faultline_certificate_expiry_timestamp_seconds",
+                              "When the certificate of a listener expires.");
   for (const CertificateExpiry& certificate : server.certificates())
-    expiry.add(certificate.not_after.time_since_epoch() / 1s, Labels().with("listener", certificate.listener));
+    expiry.add(certificate.not_after.time_since_epoch() / 1s,
+               Labels().with("listener", certificate.listener));
 }
 
 }  // namespace
@@ -62,7 +69,8 @@ void write_common_metrics(MetricsPage& page, const MonitoredServer& server, cons
 Result<> HttpEndpoint::listen(const Endpoint& address) {
   listener_ = TRY(env_.network.listen(address));
   env_.trace.emit(endpoint_listening, {{"address", to_string(listener_->local())}});
-  tasks_.spawn("monitor acceptor", [this] { static_cast<void>(accept_all()); });  // This fiber ends only when it is cancelled.
+  // This fiber ends only when it is cancelled.
+  tasks_.spawn("monitor acceptor", [this] { static_cast<void>(accept_all()); });
   return {};
 }
 
@@ -74,7 +82,8 @@ Result<> HttpEndpoint::accept_all() {
       continue;
     }
     TRY(make_space());
-    const auto client = clients_.insert(clients_.end(), {.stream = *std::move(stream), .since = env_.clock.now()});
+    const auto client =
+        clients_.insert(clients_.end(), {.stream = *std::move(stream), .since = env_.clock.now()});
     tasks_.spawn("monitor connection", [this, client] {
       static_cast<void>(converse(*client));  // An error concerns only this peer.
       clients_.erase(client);
@@ -105,8 +114,10 @@ void HttpEndpoint::evict(Client& client) {
 
 Result<> HttpEndpoint::converse(Client& client) {
   std::string received;
-  const Result<HttpRequest> request = read_request(*client.stream, received, after(client.since, timeout));
-  if (!request && request.error() != Errc::malformed && request.error() != Errc::too_large) return request.error();
+  const Result<HttpRequest> request =
+      read_request(*client.stream, received, after(client.since, timeout));
+  if (!request && request.error() != Errc::malformed && request.error() != Errc::too_large)
+    return request.error();
 
   client.has_asked = true;
   const Time deadline = after(env_.clock.now(), timeout);
@@ -132,23 +143,29 @@ Result<> HttpEndpoint::converse(Client& client) {
   return wait_for_end(*client.stream, deadline);
 }
 
-HttpEndpoint::Response HttpEndpoint::respond(Client& client, const HttpRequest& request, Time deadline) {
+HttpEndpoint::Response HttpEndpoint::respond(Client& client, const HttpRequest& request,
+                                             Time deadline) {
   if (request.method != "GET" && request.method != "HEAD")
     return in_words(HttpStatus::method_not_allowed, "expected GET or HEAD");
   if (request.path == "/metrics") return wait_for_page(client, deadline);
   if (request.path == "/health") return in_words(HttpStatus::ok, "alive");
-  if (request.path != "/ready") return in_words(HttpStatus::not_found, "expected /metrics, /health or /ready");
-  const std::string why_not = server_ == nullptr ? std::string(without_server_) : server_->why_not_ready();
-  return why_not.empty() ? in_words(HttpStatus::ok, "ready") : in_words(HttpStatus::unavailable, why_not);
+  if (request.path != "/ready")
+    return in_words(HttpStatus::not_found, "expected /metrics, /health or /ready");
+  const std::string why_not =
+      server_ == nullptr ? std::string(without_server_) : server_->why_not_ready();
+  return why_not.empty() ? in_words(HttpStatus::ok, "ready")
+                         : in_words(HttpStatus::unavailable, why_not);
 }
 
 HttpEndpoint::Response HttpEndpoint::wait_for_page(Client& client, Time deadline) {
   client.wants_page = true;
   changed_.notify_all();
-  static_cast<void>(changed_.wait_until([&] { return client.page || client.is_evicted || server_ == nullptr; }, deadline));
+  static_cast<void>(changed_.wait_until(
+      [&] { return client.page || client.is_evicted || server_ == nullptr; }, deadline));
   client.wants_page = client.gets_next_page = false;
   if (client.page) return *std::exchange(client.page, std::nullopt);
-  return in_words(HttpStatus::unavailable, server_ == nullptr ? without_server_ : "the metrics were not collected in time");
+  return in_words(HttpStatus::unavailable,
+                  server_ == nullptr ? without_server_ : "the metrics were not collected in time");
 }
 
 void HttpEndpoint::limit_sending(const Client& newest) {
@@ -187,8 +204,10 @@ Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
     }
     changed_.notify_all();
 
-    // The busy time includes what other fibers have done meanwhile. The limit keeps a loaded server from missing a scrape.
-    const Duration rest = std::min(rest_per_work * (env_.tasks.busy_time() - busy_before), timeout / 4);
+    // The busy time includes what other fibers have done meanwhile. The limit keeps a loaded server
+    // from missing a scrape.
+    const Duration rest =
+        std::min(rest_per_work * (env_.tasks.busy_time() - busy_before), timeout / 4);
     TRY(sleep_until(after(env_.clock.now(), rest)));
   }
 }

@@ -28,7 +28,8 @@
 namespace faultline::monitor {
 
 struct CertificateExpiry {
-  std::string listener;  // The listener that presents the certificate. Each listener appears at most once.
+  /// The listener that presents the certificate. Each listener appears at most once.
+  std::string listener;
   WallTime not_after;
 };
 
@@ -81,7 +82,8 @@ class HttpEndpoint {
     bool has_asked = false;
     bool is_evicted = false;
     bool wants_page = false;
-    bool gets_next_page = false;  // Whether the page in progress was begun after this client's request arrived.
+    // Whether the page in progress was begun after this client's request arrived.
+    bool gets_next_page = false;
     std::optional<Response> page = {};
     std::size_t sending_bytes = 0;
   };
@@ -103,7 +105,7 @@ class HttpEndpoint {
   const MonitoredServer* server_ = nullptr;
   std::string_view without_server_ = "the server is starting";
   std::list<Client> clients_;  // The oldest client is first.
-  Condition changed_;  // This condition is notified when any member above changes.
+  Condition changed_;          // This condition is notified when any member above changes.
   TaskGroup tasks_;
 };
 

@@ -12,10 +12,12 @@ namespace http = boost::beast::http;
 Result<HttpRequest> parse_http_request(std::string_view received) {
   const std::string_view head = received.substr(0, http_head_bytes_max);
   http::request_parser<http::empty_body> parser;
-  parser.header_limit(2 * http_head_bytes_max);  // This limit is never reached. Beast applies it separately to the request line and to the fields.
+  // This limit is never reached. Beast applies it separately to the request line and to the fields.
+  parser.header_limit(2 * http_head_bytes_max);
   boost::beast::error_code error;
   parser.put(boost::asio::const_buffer(head.data(), head.size()), error);
-  if (error == http::error::need_more) return Error(head.size() == http_head_bytes_max ? Errc::too_large : Errc::truncated);
+  if (error == http::error::need_more)
+    return Error(head.size() == http_head_bytes_max ? Errc::too_large : Errc::truncated);
   if (error) return Error(Errc::malformed, "expected a request of HTTP: " + error.message());
   std::string_view target = parser.get().target();
   // A server has to accept the form that clients send to a proxy (RFC 9112, section 3.2.2).

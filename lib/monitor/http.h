@@ -1,5 +1,5 @@
-// The part of HTTP/1.1 (RFC 9112) that a scraper and a probe need: one request without a body on each connection. The parser is
-// that of Boost.Beast, which only http.cc includes.
+// The part of HTTP/1.1 (RFC 9112) that a scraper and a probe need: one request without a body on
+// each connection. The parser is that of Boost.Beast, which only http.cc includes.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,8 @@ struct HttpRequest {
 };
 
 /// Parses the bytes that a connection has received so far.
-/// Errors: truncated (more bytes are needed), too_large (the headers do not end within http_head_bytes_max), malformed.
+/// Errors: truncated (more bytes are needed), too_large (the headers do not end within
+/// http_head_bytes_max), malformed.
 Result<HttpRequest> parse_http_request(std::string_view received);
 
 enum class HttpStatus : std::uint16_t {
@@ -32,7 +33,8 @@ enum class HttpStatus : std::uint16_t {
   unavailable = 503,
 };
 
-/// The status line and the headers of a response whose body is text. They tell the client that the connection ends after it.
+/// The status line and the headers of a response whose body is text. They tell the client that the
+/// connection ends after it.
 std::string http_response_head(HttpStatus status, std::size_t body_bytes);
 
 }  // namespace faultline::monitor

@@ -39,7 +39,8 @@ Metric::Metric(std::string_view name, std::string_view type, std::string_view he
 void Metric::add(double value, const Labels& labels) {
   constexpr int significant_digits = 9;
   std::array<char, 32> digits{};
-  const auto written = std::to_chars(digits.begin(), digits.end(), value, std::chars_format::general, significant_digits);
+  const auto written = std::to_chars(digits.begin(), digits.end(), value,
+                                     std::chars_format::general, significant_digits);
   add_line(std::string_view(digits.begin(), written.ptr), labels);
 }
 

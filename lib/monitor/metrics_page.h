@@ -1,7 +1,8 @@
 // MetricsPage: the response to a scrape, in the text format of Prometheus, version 0.0.4.
 //
-// The format wants all samples of a metric together, but a server finds them partition by partition. So each metric collects its
-// own lines, and the page joins them at the end. The text is kept in pieces, so that no step copies a large page.
+// The format wants all samples of a metric together, but a server finds them partition by
+// partition. So each metric collects its own lines, and the page joins them at the end. The text is
+// kept in pieces, so that no step copies a large page.
 #pragma once
 
 #include <concepts>
@@ -22,7 +23,9 @@ class Labels {
   /// not valid UTF-8 becomes the four characters \xNN, because Prometheus would otherwise refuse
   /// the whole page.
   Labels with(std::string_view name, std::string_view value) const;
-  Labels with(std::string_view name, std::int64_t value) const { return with(name, std::to_string(value)); }
+  Labels with(std::string_view name, std::int64_t value) const {
+    return with(name, std::to_string(value));
+  }
 
   const std::string& text() const { return text_; }
 
@@ -36,7 +39,9 @@ class Metric {
   Metric(std::string_view name, std::string_view type, std::string_view help);
 
   /// Requires: no earlier sample of this metric has the same labels.
-  void add(std::integral auto value, const Labels& labels = {}) { add_line(std::to_string(+value), labels); }
+  void add(std::integral auto value, const Labels& labels = {}) {
+    add_line(std::to_string(+value), labels);
+  }
   /// Requires: also that `value` is finite.
   void add(double value, const Labels& labels = {});
 
@@ -53,8 +58,12 @@ class MetricsPage {
  public:
   /// Each of these functions adds a metric without samples. The returned reference stays valid.
   /// Requires: the name is new, and `help` is one plain line.
-  Metric& gauge(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "gauge", help); }
-  Metric& counter(std::string_view name, std::string_view help) { return metrics_.emplace_back(name, "counter", help); }
+  Metric& gauge(std::string_view name, std::string_view help) {
+    return metrics_.emplace_back(name, "gauge", help);
+  }
+  Metric& counter(std::string_view name, std::string_view help) {
+    return metrics_.emplace_back(name, "counter", help);
+  }
 
   /// Returns the text of the page in pieces.
   std::vector<Slice> finish() const;

@@ -12,7 +12,8 @@ constexpr std::size_t buckets_per_doubling = 1 << fraction_bits;
 
 /// The first 16 buckets are one microsecond wide. After them, the width doubles every 8 buckets.
 std::size_t bucket_of(Duration latency) {
-  const auto microseconds = static_cast<std::uint32_t>(std::clamp<std::int64_t>(latency / 1us, 0, UINT32_MAX));
+  const auto microseconds =
+      static_cast<std::uint32_t>(std::clamp<std::int64_t>(latency / 1us, 0, UINT32_MAX));
   const auto shift = static_cast<unsigned>(std::bit_width(microseconds >> (fraction_bits + 1)));
   return shift * buckets_per_doubling + (microseconds >> shift);
 }
@@ -40,7 +41,8 @@ void RecentLatencies::move_window(Time now) {
 std::optional<Duration> RecentLatencies::quantile(Time now, std::uint32_t per_mille) {
   if (now >= present_ends_) move_window(now);
   std::uint64_t total = 0;
-  for (std::size_t i = 0; i < present_.size(); ++i) total += std::uint64_t{present_[i]} + previous_[i];
+  for (std::size_t i = 0; i < present_.size(); ++i)
+    total += std::uint64_t{present_[i]} + previous_[i];
   std::uint64_t seen = 0;
   for (std::size_t i = 0; i < present_.size(); ++i) {
     seen += std::uint64_t{present_[i]} + previous_[i];
@@ -52,7 +54,8 @@ std::optional<Duration> RecentLatencies::quantile(Time now, std::uint32_t per_mi
 double RecentRatio::read(Time now, std::int64_t dividend, std::int64_t divisor) {
   if (now - newer_.at >= recent_window) older_ = std::exchange(newer_, {now, dividend, divisor});
   if (divisor == older_.divisor) return 0;
-  return static_cast<double>(dividend - older_.dividend) / static_cast<double>(divisor - older_.divisor);
+  return static_cast<double>(dividend - older_.dividend) /
+         static_cast<double>(divisor - older_.divisor);
 }
 
 }  // namespace faultline::monitor

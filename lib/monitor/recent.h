@@ -27,7 +27,8 @@ class RecentLatencies {
  private:
   void move_window(Time now);
 
-  using Buckets = std::array<std::uint32_t, 240>;  // There are 8 buckets for each power of two, up to 2^32 microseconds.
+  /// There are 8 buckets for each power of two, up to 2^32 microseconds.
+  using Buckets = std::array<std::uint32_t, 240>;
   Buckets present_{};
   Buckets previous_{};
   Time present_ends_ = Time::min();

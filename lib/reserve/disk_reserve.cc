@@ -23,21 +23,27 @@ constexpr Duration out_of_space_time = 5s;
 constexpr std::int64_t few_blocks_bytes = 16 << 10;
 
 /// Caps a byte count, so that a sum of a few counts cannot overflow.
-std::int64_t countable(std::uint64_t bytes) { return static_cast<std::int64_t>(std::min(bytes, std::uint64_t{1} << 60)); }
+std::int64_t countable(std::uint64_t bytes) {
+  return static_cast<std::int64_t>(std::min(bytes, std::uint64_t{1} << 60));
+}
 
 /// Ignores every error except `cancelled`. This suits steps whose failure only leaves the reserve
 /// smaller until the next measurement.
-Result<> unless_cancelled(const Result<>& done) { return !done && done.error() == Errc::cancelled ? done : Result<>(); }
+Result<> unless_cancelled(const Result<>& done) {
+  return !done && done.error() == Errc::cancelled ? done : Result<>();
+}
 
 }  // namespace
 
 DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting) {
   constexpr std::int64_t headroom_min = 4 << 20;  // This is enough to create both internal topics.
-  constexpr std::int64_t headroom_max = 1 << 30;  // This is enough to compact a segment of the default size.
+  // This is enough to compact a segment of the default size.
+  constexpr std::int64_t headroom_max = 1 << 30;
   constexpr std::int64_t reserve_max = 16 << 20;
   const std::int64_t total = countable(total_bytes);
   const std::int64_t headroom =
-      setting >= 0 ? setting : std::min(total / 10, std::clamp(total / 100, headroom_min, headroom_max));
+      setting >= 0 ? setting
+                   : std::min(total / 10, std::clamp(total / 100, headroom_min, headroom_max));
   return {.spare_bytes = 0,
           .reserve_bytes = std::min(headroom, reserve_max),
           .headroom_bytes = headroom,
@@ -60,7 +66,8 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
   kept_ = true;
   budget = plan_disk_budget(space->total_bytes, setting_);
   base_bytes_ = budget.reserve_bytes;
-  if (Result<std::unique_ptr<File>> file = env_.disk.open(reserve_file, OpenMode::write, deadline())) {
+  if (Result<std::unique_ptr<File>> file =
+          env_.disk.open(reserve_file, OpenMode::write, deadline())) {
     file_ = std::move(*file);
     if (const Result<std::uint64_t> size = file_->size()) held_bytes_ = countable(*size);
     // In a copy of a data directory, the file may be sparse.
@@ -73,13 +80,16 @@ Result<> DiskReserve::open(DiskBudget& budget, const Event& stop) {
 
 Result<> DiskReserve::run() {
   for (;;) {
-    TRY(unless_cancelled(measure_now_.wait(after(env_.clock.now(), budget_->full ? full_disk_pause : measure_pause))));
+    TRY(unless_cancelled(measure_now_.wait(
+        after(env_.clock.now(), budget_->full ? full_disk_pause : measure_pause))));
     measure_now_.reset();
     TRY(measure());
   }
 }
 
-Result<> DiskReserve::wait_until_full(Time deadline) { return unless_cancelled(full_.wait(deadline)); }
+Result<> DiskReserve::wait_until_full(Time deadline) {
+  return unless_cancelled(full_.wait(deadline));
+}
 
 // --- measuring ---
 
@@ -96,7 +106,8 @@ void DiskReserve::note_written(std::uint64_t bytes) {
 }
 
 void DiskReserve::note_no_space() {
-  if (budget_ != nullptr && !budget_->full) budget_->out_of_space_until = after(env_.clock.now(), out_of_space_time);
+  if (budget_ != nullptr && !budget_->full)
+    budget_->out_of_space_until = after(env_.clock.now(), out_of_space_time);
   if (!kept_) return;
   set_free(0);
   measure_now_.set();
@@ -107,7 +118,8 @@ void DiskReserve::note_quorum_file(std::uint64_t bytes) {
   // The reserve grows in steps, because each growth of the file needs a sync. A quarter of the
   // reserve is always kept for small files.
   const std::int64_t step = std::max<std::int64_t>(base_bytes_ / 8, 1);
-  budget_->reserve_bytes = std::max(budget_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
+  budget_->reserve_bytes =
+      std::max(budget_->reserve_bytes, base_bytes_ + countable(bytes) / step * step);
 }
 
 Result<> DiskReserve::measure() {
@@ -126,7 +138,8 @@ Result<> DiskReserve::measure() {
   check();
   // Other nodes may write to the same volume. With this interval, even eight nodes together cannot
   // exceed the remaining space.
-  measure_after_bytes_ = std::max((budget_->spare_bytes - budget_->full_below()) / 8, budget_->headroom_bytes / 16);
+  measure_after_bytes_ =
+      std::max((budget_->spare_bytes - budget_->full_below()) / 8, budget_->headroom_bytes / 16);
   return {};
 }
 
@@ -136,15 +149,20 @@ void DiskReserve::check() {
   if (std::exchange(budget_->full, full) == full) return;
   if (!full) {
     full_.reset();
-    env_.trace.emit(trace_disk_has_space, {{"free_bytes", free_bytes_}, {"effect", "writes of clients are accepted again"}});
+    env_.trace.emit(trace_disk_has_space, {{"free_bytes", free_bytes_},
+                                           {"effect", "writes of clients are accepted again"}});
     return;
   }
   full_.set();
-  budget_->out_of_space_until = {};  // From now on, the measured space explains the failed writes, and will show when writes can succeed again.
+  // From now on, the measured space explains the failed writes, and will show when writes can
+  // succeed again.
+  budget_->out_of_space_until = {};
   env_.trace.emit(trace_disk_full,
                   {{"free_bytes", free_bytes_},
                    {"missing_bytes", resumes_at - budget_->spare_bytes},
-                   {"effect", "writes of clients are refused, because the space that is left is kept by disk.reserve.bytes"},
+                   {"effect",
+                    "writes of clients are refused, because the space that is left is kept by "
+                    "disk.reserve.bytes"},
                    {"remedy", "delete data or other files; writes resume by themselves"}});
 }
 
@@ -153,7 +171,8 @@ void DiskReserve::check() {
 // Leaves some space free, because another node on this volume may have just released that space for
 // its own use.
 Result<> DiskReserve::refill() {
-  const std::int64_t more = std::min(budget_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
+  const std::int64_t more =
+      std::min(budget_->reserve_bytes - held_bytes_, free_bytes_ - base_bytes_ / 8);
   if (more <= 0 || env_.clock.now() < refill_from_) return {};
   Result<> extended = extend(more);
   // A quota, or a lack of inodes, does not show in the measurement.
@@ -201,12 +220,14 @@ Result<bool> DiskReserve::release(Need& need) {
     // Transaction markers, group offset commits and compaction writes are small. A large batch gets
     // no space, and the log rolls it back.
     available -= budget_->reserve_bytes - base_bytes_ + base_bytes_ / 4;
-    if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes))) return false;
+    if (need.bytes > std::min(available, std::max(base_bytes_ / 32, few_blocks_bytes)))
+      return false;
   }
   if (available <= 0) return false;
 
   // Release little at first, since the program that has filled the disk may take what is left over.
-  need.extra_bytes = std::min(std::max(2 * need.extra_bytes, std::min(few_blocks_bytes, base_bytes_ / 16 + 1)), available);
+  need.extra_bytes = std::min(
+      std::max(2 * need.extra_bytes, std::min(few_blocks_bytes, base_bytes_ / 16 + 1)), available);
   if (const Result<> cut = shorten(std::min(need.bytes + need.extra_bytes, available)); !cut) {
     TRY(unless_cancelled(cut));
     return false;
@@ -227,8 +248,10 @@ Result<bool> DiskReserve::release_space(Need& need) {
   const bool waits = stop_ == nullptr ? need.claim == DiskClaim::quorum : !stop_->is_set();
   if (!waits) return false;
   if (!std::exchange(need.has_waited, true)) {
-    env_.trace.emit(disk_exhausted, {{"effect", "the disk is full and no reserve is left: the node waits for space"},
-                                     {"remedy", "remove other files from the disk, or make it larger"}});
+    env_.trace.emit(
+        disk_exhausted,
+        {{"effect", "the disk is full and no reserve is left: the node waits for space"},
+         {"remedy", "remove other files from the disk, or make it larger"}});
   }
   TRY(sleep_until(after(env_.clock.now(), full_disk_pause)));
   deadline_after_wait_ = deadline();

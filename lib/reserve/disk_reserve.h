@@ -1,11 +1,13 @@
 // DiskReserve keeps space on a node's disk for the work that must continue when the disk is full
 // (docs/internals/decisions/0024-full-disks.md).
 //
-// It does so in two ways. It measures the volume, and tells the logs when to refuse clients' records (disk_budget.h):
-// that leaves headroom on a disk that records fill. And it holds a file, which it shortens when an operation finds no space:
-// that leaves space on a disk that another program fills. The file grows again when there is space.
+// It does so in two ways. It measures the volume, and tells the logs when to refuse clients'
+// records (disk_budget.h): that leaves headroom on a disk that records fill. And it holds a file,
+// which it shortens when an operation finds no space: that leaves space on a disk that another
+// program fills. The file grows again when there is space.
 //
-// The volume is measured once a second, and sooner when a part of what was left has been written. A write only subtracts.
+// The volume is measured once a second, and sooner when a part of what was left has been written. A
+// write only subtracts.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +28,9 @@ inline constexpr TracePoint trace_disk_has_space{"disk.has_room", TraceLevel::wa
 /// operation may use.
 enum class DiskClaim : std::uint8_t {
   records,  // Only small record writes may use the reserve, and never its last quarter.
-  notes,  // Checkpoints and directory entries may use the whole reserve, because deleting records needs them.
+  /// Checkpoints and directory entries may use the whole reserve, because deleting records needs
+  /// them.
+  notes,
   quorum,  // The quorum may use the whole reserve. After that, the operation waits for space.
 };
 
@@ -37,10 +41,12 @@ DiskBudget plan_disk_budget(std::uint64_t total_bytes, std::int64_t setting);
 class DiskReserve {
  public:
   /// Does nothing before open().
-  DiskReserve(Env& env, std::int64_t setting, Duration disk_timeout) : env_(env), setting_(setting), timeout_(disk_timeout) {}
+  DiskReserve(Env& env, std::int64_t setting, Duration disk_timeout)
+      : env_(env), setting_(setting), timeout_(disk_timeout) {}
 
-  /// Takes the reserve's file, and fills it if there is space. From now on `budget` is kept up to date. Until node_started()
-  /// every operation waits for space, unless `stop` is set. Suspends. Requires: the data directory is locked. Errors: cancelled.
+  /// Takes the reserve's file, and fills it if there is space. From now on `budget` is kept up to
+  /// date. Until node_started() every operation waits for space, unless `stop` is set. Suspends.
+  /// Requires: the data directory is locked. Errors: cancelled.
   Result<> open(DiskBudget& budget, const Event& stop);
   void node_started() { stop_ = nullptr; }
   /// Whether there is a reserve: not if it is set to 0, nor on a volume without a limit.
@@ -53,7 +59,8 @@ class DiskReserve {
   /// Calls `attempt(deadline)`, which needs about `bytes` of space. Retries for as long as the
   /// attempt fails with no_space and the reserve can release space.
   template <class Attempt>
-  auto with_space(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt) -> decltype(attempt(deadline)) {
+  auto with_space(DiskClaim claim, std::uint64_t bytes, Time deadline, const Attempt& attempt)
+      -> decltype(attempt(deadline)) {
     for (Need need{claim, static_cast<std::int64_t>(bytes)};;) {
       need.releases_before = releases_;
       auto done = attempt(std::max(deadline, deadline_after_wait_));
@@ -75,7 +82,8 @@ class DiskReserve {
   struct Need {
     DiskClaim claim;
     std::int64_t bytes;
-    std::int64_t extra_bytes = 0;  // The amount that the last attempt released in addition to `bytes`.
+    // The amount that the last attempt released in addition to `bytes`.
+    std::int64_t extra_bytes = 0;
     std::uint64_t releases_before = 0;
     bool has_waited = false;
   };
@@ -102,13 +110,15 @@ class DiskReserve {
   std::int64_t base_bytes_ = 0;  // The size of the reserve without the part for the quorum's files.
   // Volatile.
   const Event* stop_ = nullptr;  // This pointer is set only while the node starts.
-  std::unique_ptr<File> file_;  // The file is null if there was no space to create it.
+  std::unique_ptr<File> file_;   // The file is null if there was no space to create it.
   std::int64_t held_bytes_ = 0;
   std::int64_t free_bytes_ = 0;
   std::int64_t measure_after_bytes_ = 0;
   std::uint64_t releases_ = 0;
   Time refill_from_{};
-  Time deadline_after_wait_{};  // Several operations share one deadline. This later deadline keeps a wait for space from using up their time.
+  /// Several operations share one deadline. This later deadline keeps a wait for space from using
+  /// up their time.
+  Time deadline_after_wait_{};
   Mutex resizing_;
   Event measure_now_;
   Event full_;

@@ -28,12 +28,15 @@ class ReservingDisk final : public Disk {
   Result<> create_directory(std::string_view path, Time deadline) override;
   Result<> remove_directory(std::string_view path, Time deadline) override;
   Result<> sync_dir(std::string_view path, Time deadline) override;
-  Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override { return disk_.list(path, deadline); }
+  Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) override {
+    return disk_.list(path, deadline);
+  }
   Result<DiskSpace> space(Time deadline) override { return disk_.space(deadline); }
   Result<std::unique_ptr<DirectoryLock>> lock() override { return disk_.lock(); }
 
  private:
-  Result<> change_name(Result<> (Disk::*change)(std::string_view, Time), std::string_view path, Time deadline);
+  Result<> change_name(Result<> (Disk::*change)(std::string_view, Time), std::string_view path,
+                       Time deadline);
 
   Disk& disk_;
   DiskReserve& reserve_;

@@ -27,7 +27,8 @@ class Backoff {
 
   /// Returns how long to wait after `failures` consecutive failures. Zero failures count as one.
   Duration delay(std::uint32_t failures) {
-    // 2^20 times the minimum is past any sensible maximum, and does not overflow for minima below 2 hours.
+    // 2^20 times the minimum is past any sensible maximum, and does not overflow for minima below 2
+    // hours.
     const std::uint32_t doublings = std::min(std::max(failures, 1u) - 1, 20u);
     Duration base = config_.min;
     for (std::uint32_t i = 0; i < doublings && base < config_.max; ++i) base *= 2;

@@ -40,7 +40,8 @@ Result<> remove_tree(Disk& disk, std::string_view path, Time deadline) {
 Result<Slice> read_whole(Disk& disk, std::string_view path, std::size_t limit, Time deadline) {
   const std::unique_ptr<File> file = TRY(disk.open(path, OpenMode::read, deadline));
   const std::uint64_t size = TRY(file->size());
-  if (size > limit) return Error(Errc::too_large, std::string(path) + " holds " + std::to_string(size) + " bytes");
+  if (size > limit)
+    return Error(Errc::too_large, std::string(path) + " holds " + std::to_string(size) + " bytes");
   return file->read_at(0, static_cast<std::size_t>(size), deadline);
 }
 

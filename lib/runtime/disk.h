@@ -10,8 +10,8 @@
 //   So a caller must not trust a file after a failed sync (the fsync trap).
 // - A call that timed out may still take effect later. Its Slices stay alive until then.
 //
-// Paths are relative to the node's data directory, separated by '/', without "." or "..". Destroying a File closes it, without a
-// sync.
+// Paths are relative to the node's data directory, separated by '/', without "." or "..".
+// Destroying a File closes it, without a sync.
 #pragma once
 
 #include <cstddef>
@@ -29,9 +29,9 @@
 namespace faultline {
 
 enum class OpenMode : std::uint8_t {
-  read,  // Opens an existing file for reading.
-  write,  // Opens an existing file for reading and writing.
-  create,  // Opens a file for reading and writing, and creates it if necessary.
+  read,        // Opens an existing file for reading.
+  write,       // Opens an existing file for reading and writing.
+  create,      // Opens a file for reading and writing, and creates it if necessary.
   create_new,  // Creates a file for reading and writing. The file must not exist.
 };
 
@@ -44,19 +44,21 @@ struct DirectoryEntry {
 
 struct DiskSpace {
   std::uint64_t total_bytes = 0;  // The size is UINT64_MAX if the volume has no limit.
-  std::uint64_t free_bytes = 0;  // The free space that this process may use.
+  std::uint64_t free_bytes = 0;   // The free space that this process may use.
 };
 
 class File {
  public:
   virtual ~File() = default;
 
-  /// Reads up to `count` bytes from `offset`; fewer only at the end of the file, where it may be none.
+  /// Reads up to `count` bytes from `offset`; fewer only at the end of the file, where it may be
+  /// none.
   /// Errors: io_error, timed_out, cancelled.
   virtual Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) = 0;
 
   /// Writes all pieces, in order, from `offset`; a gap before it reads as zeros.
-  /// Errors: no_space, io_error, read_only (any part may have been written); timed_out (may be written later); cancelled.
+  /// Errors: no_space, io_error, read_only (any part may have been written); timed_out (may be
+  /// written later); cancelled.
   virtual Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) = 0;
 
   /// Makes durable all writes and truncations of this file that completed before this call. It does
@@ -75,8 +77,9 @@ class File {
   /// Returns the current size, which may not be durable yet. Errors: io_error, cancelled.
   virtual Result<std::uint64_t> size() = 0;
 
-  /// Checks that the next start would find this file where it was opened: writes and syncs succeed also after another process has
-  /// removed or moved it, or a directory above it. A disk that no other process can reach has nothing to check. Does not suspend.
+  /// Checks that the next start would find this file where it was opened: writes and syncs succeed
+  /// also after another process has removed or moved it, or a directory above it. A disk that no
+  /// other process can reach has nothing to check. Does not suspend.
   /// Errors: io_error.
   virtual Result<> check_in_place() { return {}; }
 };
@@ -92,25 +95,30 @@ class Disk {
   virtual ~Disk() = default;
 
   /// Errors: not_found, already_exists, no_space, io_error, read_only, timed_out, cancelled.
-  virtual Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) = 0;
-  /// Replaces `to` if it exists. Errors: not_found, no_space, io_error, read_only, timed_out, cancelled.
+  virtual Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode,
+                                             Time deadline) = 0;
+  /// Replaces `to` if it exists. Errors: not_found, no_space, io_error, read_only, timed_out,
+  /// cancelled.
   virtual Result<> rename(std::string_view from, std::string_view to, Time deadline) = 0;
-  /// Gives the file `from` a second name. Only supervised programs use hard links, so only the simulator has them.
+  /// Gives the file `from` a second name. Only supervised programs use hard links, so only the
+  /// simulator has them.
   /// Errors: unsupported, already_exists, and those of rename.
   virtual Result<> link(std::string_view /*from*/, std::string_view /*to*/, Time /*deadline*/) {
     return Error(Errc::unsupported);
   }
-  /// Removes a file; open handles go on working. May take long for large files. Errors: not_found, io_error, read_only,
-  /// timed_out, cancelled.
+  /// Removes a file; open handles go on working. May take long for large files. Errors: not_found,
+  /// io_error, read_only, timed_out, cancelled.
   virtual Result<> remove(std::string_view path, Time deadline) = 0;
-  /// Errors: not_found (the parent), already_exists, no_space, io_error, read_only, timed_out, cancelled.
+  /// Errors: not_found (the parent), already_exists, no_space, io_error, read_only, timed_out,
+  /// cancelled.
   virtual Result<> create_directory(std::string_view path, Time deadline) = 0;
   /// Errors: not_found, directory_not_empty, io_error, read_only, timed_out, cancelled.
   virtual Result<> remove_directory(std::string_view path, Time deadline) = 0;
-  /// The entries of a directory ("" is the root), sorted by name. Errors: not_found, not_a_directory, io_error, timed_out,
-  /// cancelled.
+  /// The entries of a directory ("" is the root), sorted by name. Errors: not_found,
+  /// not_a_directory, io_error, timed_out, cancelled.
   virtual Result<std::vector<DirectoryEntry>> list(std::string_view path, Time deadline) = 0;
-  /// Makes the names in a directory durable as they are now. Errors: not_found, io_error, no_space, timed_out, cancelled.
+  /// Makes the names in a directory durable as they are now. Errors: not_found, io_error, no_space,
+  /// timed_out, cancelled.
   virtual Result<> sync_dir(std::string_view path, Time deadline) = 0;
   /// Returns the size and free space of the volume that holds the data directory.
   /// Errors: io_error, timed_out, cancelled.
@@ -130,8 +138,9 @@ Result<> remove_tree(Disk& disk, std::string_view path, Time deadline);
 /// bytes.
 Result<Slice> read_whole(Disk& disk, std::string_view path, std::size_t limit, Time deadline);
 
-/// Replaces the file at `path` with `content` so that after a power cut it holds the old or the new content, whole: write
-/// path + ".tmp", sync, rename, sync the directory. Durable when it returns. Errors: as write_at, sync, rename, sync_dir.
+/// Replaces the file at `path` with `content` so that after a power cut it holds the old or the new
+/// content, whole: write path + ".tmp", sync, rename, sync the directory. Durable when it returns.
+/// Errors: as write_at, sync, rename, sync_dir.
 Result<> replace_file(Disk& disk, std::string_view path, const Slice& content, Time deadline);
 
 /// Returns the directory part of `path`, or "" for the root.

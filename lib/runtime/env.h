@@ -37,7 +37,8 @@ class Secrets {
   static constexpr std::size_t file_bytes_max = 4 << 20;
 
   virtual ~Secrets() = default;
-  /// Fills `bytes` with random bytes that a peer cannot predict, for keys, salts and nonces. Env::random is not fit for those.
+  /// Fills `bytes` with random bytes that a peer cannot predict, for keys, salts and nonces.
+  /// Env::random is not fit for those.
   virtual void fill(MutableBytes bytes) = 0;
   /// Reads a file that a setting names, such as a key store. `path` is a path on the machine, not
   /// on the node's Disk.

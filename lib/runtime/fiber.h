@@ -59,7 +59,8 @@ class Fiber {
   friend Wake park_uncancellable();
 
   enum class State : std::uint8_t { ready, running, parked, finished };
-  enum class Stack : std::uint8_t { used, resting, trimmed };  // Whether the stack was used since the last two calls of Tasks::trim_idle_stacks().
+  /// Whether the stack was used since the last two calls of Tasks::trim_idle_stacks().
+  enum class Stack : std::uint8_t { used, resting, trimmed };
   enum class Drop : std::uint8_t {
     none,
     pending,    // The fiber is being dropped.
@@ -79,7 +80,8 @@ class Fiber {
   const std::string_view name_;
   const std::uint64_t id_;
   const FiberStack stack_;
-  void (*body_)(Fiber&) = nullptr;  // Runs and then destroys the callable, which is stored below this object on the stack.
+  /// Runs and then destroys the callable, which is stored below this object on the stack.
+  void (*body_)(Fiber&) = nullptr;
   void* callable_ = nullptr;
 
   // Volatile.
@@ -92,32 +94,38 @@ class Fiber {
   Stack stack_use_ = Stack::used;
   std::uint32_t no_suspend_depth_ = 0;
   Time deadline_ = no_deadline;  // The deadline of the current park().
-  Time timer_at_ = no_deadline;  // The time at which the armed timer fires, which may be earlier than deadline_.
+  /// The time at which the armed timer fires, which may be earlier than deadline_.
+  Time timer_at_ = no_deadline;
   std::uint32_t timer_index_ = not_armed;
   Duration served_{};  // Orders the fibers that have yielded. It grows while the fiber runs.
   Duration run_time_{};
-  Fiber* older_ = nullptr;  // The links in the list of all fibers of tasks_, which is in spawn order.
+  /// The links in the list of all fibers of tasks_, which is in spawn order.
+  Fiber* older_ = nullptr;
   Fiber* newer_ = nullptr;
   TaskGroup* group_ = nullptr;
   Fiber* group_previous_ = nullptr;
   Fiber* group_next_ = nullptr;
-  void* caught_exceptions_ = nullptr;  // This field and the next hold the two words of __cxa_eh_globals.
+  /// This field and the next hold the two words of __cxa_eh_globals.
+  void* caught_exceptions_ = nullptr;
   unsigned uncaught_exceptions_ = 0;
   void* sanitizer_ = nullptr;  // AddressSanitizer's fake stack, or ThreadSanitizer's fiber handle.
 };
 
-/// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled already. There are no spurious
-/// returns, but after a timeout or cancellation the caller must remove itself from the queue in which it waited.
+/// Parks the running fiber until wake(), the deadline or cancellation; at once if it is cancelled
+/// already. There are no spurious returns, but after a timeout or cancellation the caller must
+/// remove itself from the queue in which it waited.
 Wake park(Time deadline = no_deadline);
 
 /// Like park(), but ignores cancellation. Used to join children, which must not outlive their
 /// parent.
 Wake park_uncancellable();
 
-/// Makes a parked fiber ready. No effect on one that is ready, running or finished. Requires: called on the fiber's own thread.
+/// Makes a parked fiber ready. No effect on one that is ready, running or finished. Requires:
+/// called on the fiber's own thread.
 void wake(Fiber& fiber);
 
-/// Marks a region that holds references into shared state across calls: parking inside it stops the program.
+/// Marks a region that holds references into shared state across calls: parking inside it stops the
+/// program.
 class NoSuspend {
  public:
   NoSuspend() : fiber_(Fiber::current()) {

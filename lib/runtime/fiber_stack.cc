@@ -31,7 +31,9 @@ void trim_stack(const FiberStack& stack, const std::byte* sp) {
   if (address > low) madvise(stack.low, address - low, MADV_DONTNEED);
 }
 
-FiberStackPool::FiberStackPool(std::size_t usable_bytes) : usable_bytes_(usable_bytes) { ENSURE(usable_bytes % page_bytes == 0); }
+FiberStackPool::FiberStackPool(std::size_t usable_bytes) : usable_bytes_(usable_bytes) {
+  ENSURE(usable_bytes % page_bytes == 0);
+}
 
 FiberStackPool::~FiberStackPool() {
   for (std::byte* slab : slabs_) munmap(slab, (usable_bytes_ + page_bytes) * stacks_per_slab);
@@ -54,11 +56,12 @@ void FiberStackPool::give_back(FiberStack stack) {
 
 void FiberStackPool::map_slab() {
   const std::size_t stride = usable_bytes_ + page_bytes;
-  void* memory =
-      mmap(nullptr, stride * stacks_per_slab, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  void* memory = mmap(nullptr, stride * stacks_per_slab, PROT_READ | PROT_WRITE,
+                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   ENSURE(memory != MAP_FAILED);
   auto* slab = static_cast<std::byte*>(memory);
-  madvise(slab, stride * stacks_per_slab, MADV_NOHUGEPAGE);  // With huge pages, every idle fiber would cost 2 MiB.
+  // With huge pages, every idle fiber would cost 2 MiB.
+  madvise(slab, stride * stacks_per_slab, MADV_NOHUGEPAGE);
   slabs_.push_back(slab);
   for (std::size_t i = stacks_per_slab; i-- > 0;) {
     std::byte* guard = slab + i * stride;

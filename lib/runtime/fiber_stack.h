@@ -1,9 +1,10 @@
 // A pool of fiber stacks with guard pages.
 //
-// One mapping holds many stacks, each with an inaccessible page below it. So ten thousand fibers stay far below the kernel's
-// limit on mappings, and a fork copies few of them. The guard is MADV_GUARD_INSTALL where the kernel has it (6.13), which needs
-// no mapping of its own, and mprotect elsewhere. A stack keeps the pages it has touched until it is trimmed; the pool keeps some
-// warm and trims the rest.
+// One mapping holds many stacks, each with an inaccessible page below it. So ten thousand fibers
+// stay far below the kernel's limit on mappings, and a fork copies few of them. The guard is
+// MADV_GUARD_INSTALL where the kernel has it (6.13), which needs no mapping of its own, and
+// mprotect elsewhere. A stack keeps the pages it has touched until it is trimmed; the pool keeps
+// some warm and trims the rest.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +21,8 @@ struct FiberStack {
   std::size_t size() const { return static_cast<std::size_t>(high - low); }
 };
 
-/// Gives the pages of [stack.low, sp) back to the kernel; they read as zeros when touched again. `sp` lies inside the stack.
+/// Gives the pages of [stack.low, sp) back to the kernel; they read as zeros when touched again.
+/// `sp` lies inside the stack.
 void trim_stack(const FiberStack& stack, const std::byte* sp);
 
 class FiberStackPool {
@@ -35,7 +37,8 @@ class FiberStackPool {
   /// Requires: no fiber runs on the stack any more.
   void give_back(FiberStack stack);
 
-  /// Address space per stack. Only touched pages cost memory; sanitizers put much larger frames on it.
+  /// Address space per stack. Only touched pages cost memory; sanitizers put much larger frames on
+  /// it.
   static constexpr std::size_t default_bytes = 256 * 1024;
 
  private:

@@ -18,7 +18,8 @@ namespace faultline {
 
 class FrameReader {
  public:
-  FrameReader(Stream& stream, std::size_t frame_bytes_max) : stream_(stream), frame_bytes_max_(frame_bytes_max) {}
+  FrameReader(Stream& stream, std::size_t frame_bytes_max)
+      : stream_(stream), frame_bytes_max_(frame_bytes_max) {}
 
   void set_limit(std::size_t frame_bytes_max) { frame_bytes_max_ = frame_bytes_max; }
 
@@ -28,8 +29,9 @@ class FrameReader {
     while (held() < length_bytes) {
       const std::size_t count = TRY(fill(deadline));
       if (count == 0) {
-        return held() == 0 ? Error(Errc::closed, "the peer closed the connection")
-                           : Error(Errc::truncated, "the peer closed the connection inside a frame");
+        return held() == 0
+                   ? Error(Errc::closed, "the peer closed the connection")
+                   : Error(Errc::truncated, "the peer closed the connection inside a frame");
       }
     }
     return load_be<std::int32_t>(buffer_.data() + begin_);
@@ -43,7 +45,8 @@ class FrameReader {
     const std::int32_t length = TRY(peek_length(deadline));
     if (length < 0) return Error(Errc::malformed, "a frame of negative length");
     const auto size = static_cast<std::size_t>(length);
-    if (size > frame_bytes_max_) return Error(Errc::too_large, "a frame of " + std::to_string(size) + " bytes");
+    if (size > frame_bytes_max_)
+      return Error(Errc::too_large, "a frame of " + std::to_string(size) + " bytes");
     begin_ += length_bytes;
 
     Buffer frame(size);

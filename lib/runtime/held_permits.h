@@ -15,7 +15,8 @@ class HeldPermits {
   HeldPermits() = default;
   HeldPermits(Semaphore& semaphore, std::uint64_t count) : semaphore_(&semaphore), count_(count) {}
   HeldPermits(HeldPermits&& other) noexcept
-      : semaphore_(std::exchange(other.semaphore_, nullptr)), count_(std::exchange(other.count_, 0)) {}
+      : semaphore_(std::exchange(other.semaphore_, nullptr)),
+        count_(std::exchange(other.count_, 0)) {}
   HeldPermits& operator=(HeldPermits&& other) noexcept {
     std::swap(semaphore_, other.semaphore_);
     std::swap(count_, other.count_);

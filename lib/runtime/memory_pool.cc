@@ -24,7 +24,8 @@ void MemoryAccount::change(std::int64_t bytes) {
   held_ += bytes;
   pool_->used_ += shared() - before;
   if (bytes >= 0) return;
-  if (waiter_ != nullptr) wake(*waiter_);  // The account now has to leave less memory free, so its waiter may be able to proceed.
+  // The account now has to leave less memory free, so its waiter may be able to proceed.
+  if (waiter_ != nullptr) wake(*waiter_);
   pool_->wake_next();
 }
 
@@ -65,7 +66,8 @@ Result<> MemoryCharge::grow(std::size_t bytes, std::size_t to_come) {
   for (bool granted = try_grow(bytes, to_come); !granted;) {
     ENSURE(account_->waiter_ == nullptr);
     account_->waiter_ = Fiber::current();
-    const Waiting waiting{*account_, account_->pool_->waiting_.emplace(used_max(bytes + to_come), Fiber::current())};
+    const Waiting waiting{
+        *account_, account_->pool_->waiting_.emplace(used_max(bytes + to_come), Fiber::current())};
     TRY(to_result(park()));
     granted = try_grow(bytes, to_come);
   }

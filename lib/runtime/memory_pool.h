@@ -1,11 +1,13 @@
 // MemoryPool: a budget of bytes that many peers share, each through a MemoryAccount. Peers that use
 // much memory wait, and peers that use little do not.
 //
-//   - The first bytes of an account are its own: they are always granted, and do not count against the pool.
-//   - An account that takes more has to leave a multiple of what it holds free for the others (the dynamic thresholds of
-//     Choudhury and Hahne, 1998). Of those that wait, the one with the least need goes first.
-//   - A charge that grows in steps names what is still to come, and gets a step only while all of that would fit (the banker's
-//     rule). So charges never wait for each other in a circle.
+//   - The first bytes of an account are its own: they are always granted, and do not count against
+//     the pool.
+//   - An account that takes more has to leave a multiple of what it holds free for the others (the
+//     dynamic thresholds of Choudhury and Hahne, 1998). Of those that wait, the one with the least
+//     need goes first.
+//   - A charge that grows in steps names what is still to come, and gets a step only while all of
+//     that would fit (the banker's rule). So charges never wait for each other in a circle.
 //   - A charge that is too large for these rules is granted when the pool has no other.
 #pragma once
 
@@ -50,7 +52,9 @@ class MemoryAccount {
 
   const MemoryPool& pool() const { return *pool_; }
   /// Returns whether this account holds pool memory while another account waits for memory.
-  bool contended() const { return shared() > 0 && pool_->waiting_.size() > (waiter_ == nullptr ? 0U : 1U); }
+  bool contended() const {
+    return shared() > 0 && pool_->waiting_.size() > (waiter_ == nullptr ? 0U : 1U);
+  }
   /// Moves the account and all its charges to another pool. Requires: no fiber waits for this
   /// account.
   void move_to(MemoryPool& pool);
@@ -72,7 +76,8 @@ class MemoryCharge {
   /// Creates a charge without an account. It may only be assigned to.
   MemoryCharge() = default;
   explicit MemoryCharge(MemoryAccount& account) : account_(&account) {}
-  MemoryCharge(MemoryCharge&& other) noexcept : account_(other.account_), bytes_(std::exchange(other.bytes_, 0)) {}
+  MemoryCharge(MemoryCharge&& other) noexcept
+      : account_(other.account_), bytes_(std::exchange(other.bytes_, 0)) {}
   MemoryCharge& operator=(MemoryCharge&& other) noexcept {
     std::swap(account_, other.account_);
     std::swap(bytes_, other.bytes_);

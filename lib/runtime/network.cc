@@ -18,8 +18,8 @@ Result<> read_exactly(Stream& stream, MutableBytes buffer, Time deadline) {
   while (filled < buffer.size()) {
     const std::size_t count = TRY(stream.read_some(buffer.subspan(filled), deadline));
     if (count == 0) {
-      return Error(Errc::truncated,
-                   "end of stream after " + std::to_string(filled) + " of " + std::to_string(buffer.size()) + " bytes");
+      return Error(Errc::truncated, "end of stream after " + std::to_string(filled) + " of " +
+                                        std::to_string(buffer.size()) + " bytes");
     }
     filled += count;
   }
@@ -35,7 +35,8 @@ Result<> PendingWrite::write_all(Stream& stream, Time deadline) {
       if (!piece.empty()) window[count++] = piece;
     }
     if (count == 0) return {};
-    std::size_t written = TRY(stream.write_some(std::span<const Bytes>(window.data(), count), deadline));
+    std::size_t written =
+        TRY(stream.write_some(std::span<const Bytes>(window.data(), count), deadline));
     written_ += written;
     while (!pieces_.empty() && written >= pieces_.front().size() - skip_) {
       written -= pieces_.front().size() - skip_;

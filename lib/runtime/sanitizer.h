@@ -30,8 +30,8 @@
 #include <sanitizer/tsan_interface.h>
 #endif
 
-// `fiber` and `loop` are the word that each side keeps for its sanitizer: AddressSanitizer's fake stack or ThreadSanitizer's
-// fiber.
+// `fiber` and `loop` are the word that each side keeps for its sanitizer: AddressSanitizer's fake
+// stack or ThreadSanitizer's fiber.
 namespace faultline::sanitizer {
 
 #if defined(FAULTLINE_ASAN)
@@ -51,8 +51,11 @@ inline void leave_fiber_for_good(void*, const void* loop_bottom, std::size_t loo
   __sanitizer_start_switch_fiber(nullptr, loop_bottom, loop_bytes);
 }
 inline void back_in_loop(void* loop) { __sanitizer_finish_switch_fiber(loop, nullptr, nullptr); }
-// A dropped fiber leaves poisoned redzones behind. They must not matter to the next fiber on this stack.
-inline void forget_stack(const void* bottom, std::size_t bytes) { __asan_unpoison_memory_region(bottom, bytes); }
+// A dropped fiber leaves poisoned redzones behind. They must not matter to the next fiber on this
+// stack.
+inline void forget_stack(const void* bottom, std::size_t bytes) {
+  __asan_unpoison_memory_region(bottom, bytes);
+}
 
 #elif defined(FAULTLINE_TSAN)
 
@@ -66,8 +69,12 @@ inline void enter_fiber(void*& loop, void* fiber, const void*, std::size_t) {
   __tsan_switch_to_fiber(fiber, 0);
 }
 inline void entered_fiber(void*, const void*&, std::size_t&) {}
-inline void leave_fiber(void*, void* loop, const void*, std::size_t) { __tsan_switch_to_fiber(loop, 0); }
-inline void leave_fiber_for_good(void* loop, const void*, std::size_t) { __tsan_switch_to_fiber(loop, 0); }
+inline void leave_fiber(void*, void* loop, const void*, std::size_t) {
+  __tsan_switch_to_fiber(loop, 0);
+}
+inline void leave_fiber_for_good(void* loop, const void*, std::size_t) {
+  __tsan_switch_to_fiber(loop, 0);
+}
 inline void back_in_loop(void*) {}
 inline void forget_stack(const void*, std::size_t) {}
 
@@ -84,10 +91,11 @@ inline void forget_stack(const void*, std::size_t) {}
 
 #endif
 
-/// Trims below the stack pointer of a parked fiber. `sp` comes from the saved context, which lies at the very end of its stack
-/// use.
+/// Trims below the stack pointer of a parked fiber. `sp` comes from the saved context, which lies
+/// at the very end of its stack use.
 inline void trim(const FiberStack& stack, const std::byte* sp) {
-  constexpr std::size_t red_zone_bytes = 128;  // The System V ABI lets a leaf function use this many bytes below its stack pointer.
+  /// The System V ABI lets a leaf function use this many bytes below its stack pointer.
+  constexpr std::size_t red_zone_bytes = 128;
   if (sp - red_zone_bytes > stack.low) trim_stack(stack, sp - red_zone_bytes);
 }
 

@@ -4,7 +4,8 @@
 
 namespace faultline {
 
-Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit, Duration timeout) {
+Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit,
+                                Duration timeout) {
   constexpr int attempts = 8;
   constexpr Duration pause = 25ms;  // The pause grows by this much with each attempt.
   for (int attempt = 1;; ++attempt) {
@@ -15,7 +16,8 @@ Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path,
 }
 
 bool content_is_lost(const Error& error) {
-  return error == Errc::not_found || error == Errc::io_error || error == Errc::too_large || error == Errc::corrupt;
+  return error == Errc::not_found || error == Errc::io_error || error == Errc::too_large ||
+         error == Errc::corrupt;
 }
 
 }  // namespace faultline

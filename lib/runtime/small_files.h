@@ -17,10 +17,11 @@ namespace faultline {
 
 /// Calls read_whole(), and retries after an io_error. `timeout` applies to each attempt. Suspends.
 /// Errors: as read_whole().
-Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit, Duration timeout);
+Result<Slice> read_with_retries(Disk& disk, Clock& clock, std::string_view path, std::size_t limit,
+                                Duration timeout);
 
-/// Whether an error of read_with_retries(), or of decoding its result, means that the content is lost: the file is missing,
-/// unreadable, or not what was written.
+/// Whether an error of read_with_retries(), or of decoding its result, means that the content is
+/// lost: the file is missing, unreadable, or not what was written.
 bool content_is_lost(const Error& error);
 
 }  // namespace faultline

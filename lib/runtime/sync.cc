@@ -75,8 +75,8 @@ Result<> Semaphore::acquire(std::uint64_t count, Time deadline) {
   ENSURE(request.fiber != nullptr);
   requests_.push_back(&request);
   const Wake woken = park(deadline);
-  // The request may be granted at the moment of its cancellation. The caller then has the permits, and its next suspension
-  // reports the cancellation.
+  // The request may be granted at the moment of its cancellation. The caller then has the permits,
+  // and its next suspension reports the cancellation.
   if (request.granted) return {};
   return to_result(woken);
 }

@@ -1,7 +1,9 @@
-// Synchronisation between the fibers of one node: WaitQueue and, on top of it, Event, Mutex, Semaphore and Condition.
+// Synchronisation between the fibers of one node: WaitQueue and, on top of it, Event, Mutex,
+// Semaphore and Condition.
 //
-// One thread runs all fibers of a node, so none of these is atomic; they only order fibers across suspensions. All are first in,
-// first out. Every wait takes a deadline in the node's monotonic time and fails with timed_out or cancelled.
+// One thread runs all fibers of a node, so none of these is atomic; they only order fibers across
+// suspensions. All are first in, first out. Every wait takes a deadline in the node's monotonic
+// time and fails with timed_out or cancelled.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +34,8 @@ class WaitQueue {
   WaitQueue(const WaitQueue&) = delete;
   WaitQueue& operator=(const WaitQueue&) = delete;
 
-  /// Suspends until woken. A fiber that was woken is no longer in the queue; one that timed out or was cancelled has left it.
+  /// Suspends until woken. A fiber that was woken is no longer in the queue; one that timed out or
+  /// was cancelled has left it.
   Wake wait(Time deadline = no_deadline);
   /// Wakes the longest waiter. Returns: whether there was one.
   bool wake_one();
@@ -86,7 +89,8 @@ class Condition {
   WaitQueue queue_;
 };
 
-/// Permits, which waiting fibers get in order of arrival, so that a large request is not starved by later small ones.
+/// Permits, which waiting fibers get in order of arrival, so that a large request is not starved by
+/// later small ones.
 class Semaphore {
  public:
   explicit Semaphore(std::uint64_t permits) : available_(permits) {}
@@ -144,9 +148,10 @@ Result<> sleep_until(Time time);
 /// Lets every other ready fiber run first. Errors: cancelled.
 Result<> yield();
 
-/// Lets other fibers run during long work. Returns at once unless the loop has been busy for a millisecond. Otherwise it
-/// suspends, even if the fiber is cancelled. Among the fibers that have yielded here, the one with the least CPU time continues
-/// first. Fibers that never call this function run before all of them.
+/// Lets other fibers run during long work. Returns at once unless the loop has been busy for a
+/// millisecond. Otherwise it suspends, even if the fiber is cancelled. Among the fibers that have
+/// yielded here, the one with the least CPU time continues first. Fibers that never call this
+/// function run before all of them.
 void maybe_yield();
 /// Like maybe_yield(), for use before a step whose estimated duration is `expected`.
 void maybe_yield_before(Duration expected);

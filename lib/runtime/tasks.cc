@@ -21,7 +21,9 @@ struct ExceptionGlobals {
   unsigned uncaught_exceptions;
 };
 
-ExceptionGlobals& exception_globals() { return *reinterpret_cast<ExceptionGlobals*>(abi::__cxa_get_globals()); }
+ExceptionGlobals& exception_globals() {
+  return *reinterpret_cast<ExceptionGlobals*>(abi::__cxa_get_globals());
+}
 
 constexpr std::uintptr_t stack_alignment = 64;
 
@@ -50,8 +52,8 @@ void wake(Fiber& fiber) { fiber.tasks().make_ready(fiber, Wake::ready); }
 Tasks::~Tasks() { ENSURE(fiber_count_ == 0); }
 
 Fiber& Tasks::place_fiber(std::string_view name, std::size_t callable_bytes, void (*body)(Fiber&)) {
-  // A dropped fiber may go on after a wait that cannot be cancelled. It ends here, before it starts children that it would wait
-  // for.
+  // A dropped fiber may go on after a wait that cannot be cancelled. It ends here, before it starts
+  // children that it would wait for.
   Fiber* const parent = Fiber::current_;
   if (parent != nullptr && parent->drop_ == Fiber::Drop::pending) unwind(*parent);
   const FiberStack stack = stacks_.take();
@@ -97,7 +99,8 @@ void Tasks::entry(transfer_t transfer) {
     tasks.escaped_ = std::current_exception();
   }
   fiber.state_ = Fiber::State::finished;
-  sanitizer::leave_fiber_for_good(tasks.loop_sanitizer_, tasks.loop_stack_bottom_, tasks.loop_stack_bytes_);
+  sanitizer::leave_fiber_for_good(tasks.loop_sanitizer_, tasks.loop_stack_bottom_,
+                                  tasks.loop_stack_bytes_);
   jump_fcontext(tasks.loop_context_, nullptr);
 }
 
@@ -118,7 +121,8 @@ Wake Tasks::park_current(Time deadline, bool cancellable) {
   }
 
   switch_to_loop(fiber);
-  // While all fibers are dropped, the last child still wakes a parent that joins it. The parent must go on with its destructors.
+  // While all fibers are dropped, the last child still wakes a parent that joins it. The parent
+  // must go on with its destructors.
   if (fiber.is_dropped() && cancellable) [[unlikely]]
     unwind(fiber);
   return fiber.wake_;
@@ -160,7 +164,8 @@ void Tasks::maybe_yield(Duration expected) {
   if (fiber.is_dropped()) unwind(fiber);
 }
 
-// A short request passes through several fibers. So ready fibers go first, but for no longer than a turn.
+// A short request passes through several fibers. So ready fibers go first, but for no longer than a
+// turn.
 void Tasks::resume_yielded() {
   turn_began_ = stopwatch_->now();
   if (!ready_.empty() && turn_began_ - last_shared_turn_ < turn_length) return;
@@ -169,11 +174,13 @@ void Tasks::resume_yielded() {
     Fiber& fiber = *yielded_.begin()->second;
     // The floor follows the fiber's queue key (Golestani, 1994), so that it rises even while only
     // new fibers run.
-    served_floor_ = std::max(served_floor_, yielded_.begin()->first - 1ns);  // Subtracting 1 ns puts the floor just before the fibers with the same key.
+    // Subtracting 1 ns puts the floor just before the fibers with the same key.
+    served_floor_ = std::max(served_floor_, yielded_.begin()->first - 1ns);
     yielded_.erase(yielded_.begin());
     resume(fiber);
     last_shared_turn_ = stopwatch_->now();
-  } while (!yielded_.empty() && escaped_ == nullptr && last_shared_turn_ - turn_began_ < turn_length);
+  } while (!yielded_.empty() && escaped_ == nullptr &&
+           last_shared_turn_ - turn_began_ < turn_length);
   in_shared_turn_ = false;
 }
 
@@ -206,7 +213,8 @@ void Tasks::resume(Fiber& fiber) {
   if (stopwatch_ != nullptr) {
     // Time that a fiber uses while no other fiber waits is not charged to it. The fiber earns
     // credit instead.
-    if (yielded_.empty() && !in_shared_turn_) fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
+    if (yielded_.empty() && !in_shared_turn_)
+      fiber.served_ = std::min(fiber.served_ - turn_length, served_floor_);
     fiber.served_ = std::max(fiber.served_, served_floor_ - credit_max);
     resumed_at_ = stopwatch_->now();
   }
@@ -254,7 +262,8 @@ void Tasks::make_ready(Fiber& fiber, Wake why) {
 void Tasks::cancel(Fiber& fiber) {
   if (fiber.cancelled_) return;
   fiber.cancelled_ = true;
-  if (fiber.state_ == Fiber::State::parked && fiber.cancellable_) make_ready(fiber, Wake::cancelled);
+  if (fiber.state_ == Fiber::State::parked && fiber.cancellable_)
+    make_ready(fiber, Wake::cancelled);
 }
 
 void Tasks::run_ready() {
@@ -273,7 +282,8 @@ void Tasks::run_ready() {
     resume(*running_batch_[i]);
     if (escaped_ != nullptr) [[unlikely]] {
       // The rest of the batch stays ready, in front of the fibers that became ready since.
-      ready_.insert(ready_.begin(), running_batch_.begin() + static_cast<std::ptrdiff_t>(i) + 1, running_batch_.end());
+      ready_.insert(ready_.begin(), running_batch_.begin() + static_cast<std::ptrdiff_t>(i) + 1,
+                    running_batch_.end());
       break;
     }
   }
@@ -322,7 +332,8 @@ void Tasks::trim_idle_stacks(std::size_t at_most) {
   for (Fiber* fiber = oldest_; fiber != nullptr; fiber = fiber->newer_) {
     if (fiber->stack_use_ == Fiber::Stack::used) {
       fiber->stack_use_ = Fiber::Stack::resting;
-    } else if (fiber->stack_use_ == Fiber::Stack::resting && fiber->state_ == Fiber::State::parked && at_most > 0) {
+    } else if (fiber->stack_use_ == Fiber::Stack::resting &&
+               fiber->state_ == Fiber::State::parked && at_most > 0) {
       sanitizer::trim(fiber->stack_, static_cast<const std::byte*>(fiber->context_));
       fiber->stack_use_ = Fiber::Stack::trimmed;
       --at_most;
@@ -367,7 +378,8 @@ void TaskGroup::add(Fiber& fiber) {
 }
 
 void TaskGroup::remove(Fiber& fiber) {
-  (fiber.group_previous_ != nullptr ? fiber.group_previous_->group_next_ : first_) = fiber.group_next_;
+  (fiber.group_previous_ != nullptr ? fiber.group_previous_->group_next_ : first_) =
+      fiber.group_next_;
   if (fiber.group_next_ != nullptr) fiber.group_next_->group_previous_ = fiber.group_previous_;
   --size_;
   if (size_ == 0 && joiner_ != nullptr) wake(*joiner_);

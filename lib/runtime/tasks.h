@@ -1,7 +1,9 @@
-// Tasks: the fibers of one node, and the loop that runs them. TaskGroup: fibers that are cancelled and joined together.
+// Tasks: the fibers of one node, and the loop that runs them. TaskGroup: fibers that are cancelled
+// and joined together.
 //
-// A world derives from Tasks. It learns when the first fiber becomes ready and when an earlier timer is armed, and calls
-// run_ready() and fire_timers() when it wants to. Everything else about fibers is the same in both worlds.
+// A world derives from Tasks. It learns when the first fiber becomes ready and when an earlier
+// timer is armed, and calls run_ready() and fire_timers() when it wants to. Everything else about
+// fibers is the same in both worlds.
 //
 // TaskGroup provides structured concurrency. It is the last member of the object that owns the
 // work, and its destructor cancels the children and waits for them. After a crash there is nothing
@@ -34,8 +36,8 @@ class Tasks {
   Tasks(const Tasks&) = delete;
   Tasks& operator=(const Tasks&) = delete;
 
-  /// Starts a fiber without a group: the first one of a node. It runs at the next run_ready(). `name` must outlive the fiber: a
-  /// literal.
+  /// Starts a fiber without a group: the first one of a node. It runs at the next run_ready().
+  /// `name` must outlive the fiber: a literal.
   template <class Body>
   void spawn_root(std::string_view name, Body&& body) {
     make_fiber(name, nullptr, std::forward<Body>(body));
@@ -43,8 +45,9 @@ class Tasks {
 
   // --- for the world ---
 
-  /// Runs the fibers that are ready now, each until it parks. Those that become ready meanwhile wait for the next call.
-  /// An exception that escapes a fiber (a failed test assertion) is rethrown here. Requires: called outside of fibers.
+  /// Runs the fibers that are ready now, each until it parks. Those that become ready meanwhile
+  /// wait for the next call. An exception that escapes a fiber (a failed test assertion) is
+  /// rethrown here. Requires: called outside of fibers.
   void run_ready();
   bool has_ready() const { return !ready_.empty() || !yielded_.empty(); }
   /// Returns the time of the earliest armed timer. If that timer fires before its fiber's deadline,
@@ -52,7 +55,8 @@ class Tasks {
   Time next_timer() const { return timers_.next(); }
   /// Wakes every fiber whose deadline is at or before `now`.
   void fire_timers(Time now);
-  /// Unwinds every fiber, youngest first. Requires: called outside of fibers; the node's Env is severed.
+  /// Unwinds every fiber, youngest first. Requires: called outside of fibers; the node's Env is
+  /// severed.
   void drop_all();
   /// Cancels every fiber: an orderly end of the node.
   void cancel_all();
@@ -67,7 +71,8 @@ class Tasks {
   /// Queues the running fiber after all ready fibers; see yield() in runtime/sync.h.
   Wake yield_current();
 
-  /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes no time sets none.
+  /// From now on fibers are timed by `stopwatch`, which outlives them. A world in which code takes
+  /// no time sets none.
   void set_stopwatch(const Clock& stopwatch) { stopwatch_ = &stopwatch; }
   /// See maybe_yield() in runtime/sync.h.
   void maybe_yield(Duration expected);
@@ -143,7 +148,8 @@ class TaskGroup {
   TaskGroup(const TaskGroup&) = delete;
   TaskGroup& operator=(const TaskGroup&) = delete;
 
-  /// Starts `body()` as a fiber; in a cancelled group it starts cancelled. `name` must outlive the fiber: a literal.
+  /// Starts `body()` as a fiber; in a cancelled group it starts cancelled. `name` must outlive the
+  /// fiber: a literal.
   template <class Body>
   void spawn(std::string_view name, Body&& body) {
     tasks_.make_fiber(name, this, std::forward<Body>(body));
@@ -173,7 +179,8 @@ template <class Body>
 Fiber& Tasks::make_fiber(std::string_view name, TaskGroup* group, Body&& body) {
   using Callable = std::decay_t<Body>;
   static_assert(alignof(Callable) <= 16);
-  static_assert(sizeof(Callable) <= 4096, "a fiber's captures live on its stack; put large ones behind a pointer");
+  static_assert(sizeof(Callable) <= 4096,
+                "a fiber's captures live on its stack; put large ones behind a pointer");
   Fiber& fiber = place_fiber(name, sizeof(Callable), [](Fiber& self) {
     struct Destroy {
       Callable* callable;

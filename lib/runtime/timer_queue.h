@@ -1,8 +1,9 @@
 // The deadlines of one node's fibers: an indexed 4-ary heap ordered by (time, order of arming).
 //
-// A fiber has at most one timer. It is armed lazily: a park() whose deadline is later than the armed time does not touch the
-// timer; if the timer then goes off too early, it is armed again. A connection that sets a new deadline for every read thus
-// touches the heap about once per timeout instead of once per read.
+// A fiber has at most one timer. It is armed lazily: a park() whose deadline is later than the
+// armed time does not touch the timer; if the timer then goes off too early, it is armed again. A
+// connection that sets a new deadline for every read thus touches the heap about once per timeout
+// instead of once per read.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,9 @@ class TimerQueue {
     std::uint64_t order;
     Fiber* fiber;
 
-    bool before(const Entry& other) const { return at != other.at ? at < other.at : order < other.order; }
+    bool before(const Entry& other) const {
+      return at != other.at ? at < other.at : order < other.order;
+    }
   };
 
   void place(std::size_t index, const Entry& entry);

@@ -1,6 +1,6 @@
-// Trace: one stream of structured events. The text log of a real broker, the timeline of a report and the determinism
-// hash of a simulated run are views of it. An event names a static TracePoint and carries integers and short texts; never a
-// pointer, never wall time.
+// Trace: one stream of structured events. The text log of a real broker, the timeline of a report
+// and the determinism hash of a simulated run are views of it. An event names a static TracePoint
+// and carries integers and short texts; never a pointer, never wall time.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@
 
 namespace faultline {
 
-/// `notice` is for normal changes that an operator wants to find in the log, such as an election. Unlike `info`, it has no event
-/// for each partition or connection.
+/// `notice` is for normal changes that an operator wants to find in the log, such as an election.
+/// Unlike `info`, it has no event for each partition or connection.
 enum class TraceLevel : std::uint8_t { debug, info, notice, warning, error };
 
 /// A code location that emits events. Define each TracePoint as `static constexpr`, because its
@@ -33,7 +33,8 @@ struct TraceField {
   TraceField(std::string_view field_key, const char* value) : key(field_key), text(value) {}
   template <class Integer>
     requires std::is_integral_v<Integer>
-  TraceField(std::string_view field_key, Integer value) : key(field_key), number(static_cast<std::int64_t>(value)) {}
+  TraceField(std::string_view field_key, Integer value)
+      : key(field_key), number(static_cast<std::int64_t>(value)) {}
 };
 
 class Trace {
@@ -45,7 +46,8 @@ class Trace {
   using Thresholds = std::map<std::string, TraceLevel, std::less<>>;
 
   void emit(const TracePoint& point, std::initializer_list<TraceField> fields = {}) {
-    if (enabled(point.level) && (of_components_.empty() || point.level >= threshold_of(point))) record(point, fields);
+    if (enabled(point.level) && (of_components_.empty() || point.level >= threshold_of(point)))
+      record(point, fields);
   }
   /// Whether any events of that level are recorded.
   bool enabled(TraceLevel level) const { return level >= lowest_; }

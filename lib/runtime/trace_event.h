@@ -21,7 +21,8 @@ namespace faultline {
 /// `Member` is an integer, a bool or a std::string_view.
 template <class Event, class Member>
 struct EventField {
-  constexpr EventField(std::string_view field_key, Member Event::* field_member) : key(field_key), member(field_member) {}
+  constexpr EventField(std::string_view field_key, Member Event::* field_member)
+      : key(field_key), member(field_member) {}
 
   void read(const TraceField& field, Event& event) const {
     if constexpr (std::is_integral_v<Member>) {
@@ -37,8 +38,11 @@ struct EventField {
 
 template <class Event>
 void emit_event(Trace& trace, const Event& event) {
-  std::apply([&](const auto&... field) { trace.emit(Event::point, {TraceField(field.key, event.*field.member)...}); },
-             Event::fields);
+  std::apply(
+      [&](const auto&... field) {
+        trace.emit(Event::point, {TraceField(field.key, event.*field.member)...});
+      },
+      Event::fields);
 }
 
 /// Returns the event that was passed to emit_event(), if `point` belongs to `Event`. The event's
@@ -49,7 +53,8 @@ std::optional<Event> read_event(const TracePoint* point, std::span<const TraceFi
   ENSURE(fields.size() == std::tuple_size_v<decltype(Event::fields)>);
   Event event;
   std::size_t next = 0;
-  std::apply([&](const auto&... field) { (field.read(fields[next++], event), ...); }, Event::fields);
+  std::apply([&](const auto&... field) { (field.read(fields[next++], event), ...); },
+             Event::fields);
   return event;
 }
 

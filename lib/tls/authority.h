@@ -1,5 +1,5 @@
-// Makes a certificate authority and the certificates that it signs: for local clusters, tests and the simulator. Keys are P-256,
-// whose handshakes cost a third of those with RSA.
+// Makes a certificate authority and the certificates that it signs: for local clusters, tests and
+// the simulator. Keys are P-256, whose handshakes cost a third of those with RSA.
 #pragma once
 
 #include <string>
@@ -27,7 +27,9 @@ struct CertificateRequest {
 /// Errors: invalid_argument.
 Result<Identity> make_authority(Secrets& secrets, const CertificateRequest& request);
 
-/// A new key with a certificate that is good for a server and for a client. Errors: invalid_argument.
-Result<Identity> issue_certificate(Secrets& secrets, const Identity& authority, const CertificateRequest& request);
+/// A new key with a certificate that is good for a server and for a client. Errors:
+/// invalid_argument.
+Result<Identity> issue_certificate(Secrets& secrets, const Identity& authority,
+                                   const CertificateRequest& request);
 
 }  // namespace faultline::tls

@@ -18,8 +18,8 @@ constexpr TracePoint reloaded{"tls.reloaded", TraceLevel::notice};
 constexpr TracePoint reload_refused{"tls.reload_refused", TraceLevel::warning};
 
 // The files in which Debian, Red Hat and Alpine keep the machine's trusted certificate authorities.
-constexpr std::array machine_authorities{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
-                                         "/etc/ssl/cert.pem"};
+constexpr std::array machine_authorities{"/etc/ssl/certs/ca-certificates.crt",
+                                         "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"};
 // AES-128 is first because it costs the least processor time.
 constexpr std::string_view default_suites =
     "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256,"
@@ -37,10 +37,13 @@ Error refusal(std::string why) {
 Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
   std::string suites_12;
   std::string suites_13;
-  for (const std::string_view suite : list_items(settings.cipher_suites.empty() ? default_suites : settings.cipher_suites)) {
+  for (const std::string_view suite :
+       list_items(settings.cipher_suites.empty() ? default_suites : settings.cipher_suites)) {
     const std::string name = OPENSSL_cipher_name(std::string(suite).c_str());
     if (name == "(NONE)" || suite.find("_anon_") != std::string_view::npos)
-      return refusal(fmt::format("cipher suite '{}' is not supported; expected a name such as TLS_AES_128_GCM_SHA256", suite));
+      return refusal(fmt::format(
+          "cipher suite '{}' is not supported; expected a name such as TLS_AES_128_GCM_SHA256",
+          suite));
     std::string& suites = name == suite ? suites_13 : suites_12;
     suites += (suites.empty() ? "" : ":") + name;
   }
@@ -51,40 +54,53 @@ Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
     has_12 |= protocol == "TLSv1.2" && !suites_12.empty();
     has_13 |= protocol == "TLSv1.3" && !suites_13.empty();
     // Old configurations list the versions before 1.2, which Java has turned off too.
-    if (protocol != "TLSv1.2" && protocol != "TLSv1.3" && protocol != "TLSv1.1" && protocol != "TLSv1")
-      return refusal(fmt::format("protocol '{}' is not supported; expected TLSv1.2 or TLSv1.3", protocol));
+    if (protocol != "TLSv1.2" && protocol != "TLSv1.3" && protocol != "TLSv1.1" &&
+        protocol != "TLSv1")
+      return refusal(
+          fmt::format("protocol '{}' is not supported; expected TLSv1.2 or TLSv1.3", protocol));
   }
-  if (!has_12 && !has_13) return refusal("neither TLSv1.2 nor TLSv1.3 is enabled with one of its cipher suites");
+  if (!has_12 && !has_13)
+    return refusal("neither TLSv1.2 nor TLSv1.3 is enabled with one of its cipher suites");
 
   SSL_CTX_set_min_proto_version(context, has_12 ? TLS1_2_VERSION : TLS1_3_VERSION);
   SSL_CTX_set_max_proto_version(context, has_13 ? TLS1_3_VERSION : TLS1_2_VERSION);
-  const bool suites_accepted = SSL_CTX_set_ciphersuites(context, suites_13.c_str()) == 1 &&
-                               (!has_12 || SSL_CTX_set_cipher_list(context, suites_12.c_str()) == 1);
+  const bool suites_accepted =
+      SSL_CTX_set_ciphersuites(context, suites_13.c_str()) == 1 &&
+      (!has_12 || SSL_CTX_set_cipher_list(context, suites_12.c_str()) == 1);
   if (!suites_accepted) return refusal("the cipher suites cannot be used: " + take_error_reason());
   return {};
 }
 
 Result<> set_identity(Material& material) {
   const Settings& settings = material.settings;
-  if (!settings.key.is_given() || !settings.chain.is_given()) return refusal("expected both a private key and its certificate");
+  if (!settings.key.is_given() || !settings.chain.is_given())
+    return refusal("expected both a private key and its certificate");
   const Owned<EVP_PKEY> key = TRY(read_key(*material.library, settings.key));
   Certificates& chain = material.chain = TRY(read_certificates(*material.library, settings.chain));
-  const auto own = std::ranges::find_if(chain, [&](const auto& each) { return X509_check_private_key(each.get(), key.get()); });
-  if (own == chain.end()) return refusal(fmt::format("the certificate of {} is for another key", subject_of(*chain.front())));
+  const auto own = std::ranges::find_if(
+      chain, [&](const auto& each) { return X509_check_private_key(each.get(), key.get()); });
+  if (own == chain.end())
+    return refusal(
+        fmt::format("the certificate of {} is for another key", subject_of(*chain.front())));
   std::rotate(chain.begin(), own, own + 1);
   ERR_clear_error();
   SSL_CTX* const context = material.context.get();
-  bool is_set = SSL_CTX_use_certificate(context, chain.front().get()) == 1 && SSL_CTX_use_PrivateKey(context, key.get()) == 1;
-  for (std::size_t i = 1; i < chain.size(); ++i) is_set = is_set && SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  bool is_set = SSL_CTX_use_certificate(context, chain.front().get()) == 1 &&
+                SSL_CTX_use_PrivateKey(context, key.get()) == 1;
+  for (std::size_t i = 1; i < chain.size(); ++i)
+    is_set = is_set && SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
   if (is_set) return {};
-  return refusal(fmt::format("the certificate of {} cannot be used: {}", subject_of(*chain.front()), take_error_reason()));
+  return refusal(fmt::format("the certificate of {} cannot be used: {}", subject_of(*chain.front()),
+                             take_error_reason()));
 }
 
 bool trusts_itself(const Material& material, WallTime at) {
-  const Owned<X509_STORE_CTX> check(X509_STORE_CTX_new_ex(material.library->get(), nullptr), X509_STORE_CTX_free);
+  const Owned<X509_STORE_CTX> check(X509_STORE_CTX_new_ex(material.library->get(), nullptr),
+                                    X509_STORE_CTX_free);
   STACK_OF(X509)* others = nullptr;
   SSL_CTX_get0_chain_certs(material.context.get(), &others);
-  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(material.context.get()), material.chain.front().get(), others);
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(material.context.get()),
+                      material.chain.front().get(), others);
   X509_STORE_CTX_set_time(check.get(), 0, to_unix_seconds(at));
   return X509_verify_cert(check.get()) == 1;
 }
@@ -98,23 +114,29 @@ Result<> check_succession(const Material& present, const Material& next, WallTim
   const X509& before = *present.chain.front();
   const X509& after = *next.chain.front();
   if (X509_cmp(&before, &after) != 0 && (now < start_of(after) || now >= expiry_of(after)))
-    return refusal(now < start_of(after) ? "the new certificate is not valid yet" : "the new certificate has expired");
+    return refusal(now < start_of(after) ? "the new certificate is not valid yet"
+                                         : "the new certificate has expired");
   if (!next.settings.allows_subject_change && subject_of(before) != subject_of(after)) {
-    return refusal(fmt::format("the new certificate is of {}, and the present one of {} (ssl.allow.dn.changes)",
-                               subject_of(after), subject_of(before)));
+    return refusal(fmt::format(
+        "the new certificate is of {}, and the present one of {} (ssl.allow.dn.changes)",
+        subject_of(after), subject_of(before)));
   }
   for (const std::string& host : hosts_of(before)) {
     if (!next.settings.allows_host_change && !hosts_of(after).contains(host))
-      return refusal(fmt::format("the new certificate lacks the name {} (ssl.allow.san.changes)", host));
+      return refusal(
+          fmt::format("the new certificate lacks the name {} (ssl.allow.san.changes)", host));
   }
   if (next.settings.is_between_nodes && trusts_itself(present, now) && !trusts_itself(next, now))
-    return refusal("the trust store would not trust this node's certificate; keep both authorities in it during a change");
+    return refusal(
+        "the trust store would not trust this node's certificate; keep both authorities in it "
+        "during a change");
   return {};
 }
 
 }  // namespace
 
-Result<std::unique_ptr<Context>> Context::open(const Env& env, Role role, const Settings& settings) {
+Result<std::unique_ptr<Context>> Context::open(const Env& env, Role role,
+                                               const Settings& settings) {
   std::shared_ptr<Library> library = TRY(Library::open(env.secrets));
   std::unique_ptr<Context> context(new Context(env, role, std::move(library)));
   context->material_ = TRY(context->load(TRY(context->with_contents(settings))));
@@ -126,11 +148,13 @@ Result<Settings> Context::with_contents(Settings settings) const {
     return refusal("a server needs a key store with its key and certificate");
   // If the server trusted the machine's certificate authorities, anyone with a publicly issued
   // certificate could log in.
-  if (role_ == Role::server && settings.client_auth != ClientAuth::none && !settings.trust.is_given())
+  if (role_ == Role::server && settings.client_auth != ClientAuth::none &&
+      !settings.trust.is_given())
     return refusal("a server that asks for certificates of clients needs a trust store");
   const bool connects = role_ == Role::client || settings.is_between_nodes;
   for (const char* const path : machine_authorities) {
-    if (connects && !settings.trust.is_given() && env_.secrets.read_file(path)) settings.trust.path = path;
+    if (connects && !settings.trust.is_given() && env_.secrets.read_file(path))
+      settings.trust.path = path;
   }
   for (Source* const source : {&settings.key, &settings.chain, &settings.trust})
     *source = TRY(with_content(env_.secrets, *source));
@@ -139,19 +163,24 @@ Result<Settings> Context::with_contents(Settings settings) const {
 
 Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) const {
   PrincipalRules rules = TRY(PrincipalRules::parse(contents.principal_rules));
-  Material material{
-      library_, contents, std::move(rules), {}, {SSL_CTX_new_ex(library_->get(), nullptr, TLS_method()), SSL_CTX_free}};
+  Material material{library_,
+                    contents,
+                    std::move(rules),
+                    {},
+                    {SSL_CTX_new_ex(library_->get(), nullptr, TLS_method()), SSL_CTX_free}};
   SSL_CTX* const context = material.context.get();
   if (context == nullptr) return Error(Errc::internal, "OpenSSL: " + take_error_reason());
 
-  SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+  SSL_CTX_set_options(context,
+                      SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_dh_auto(context, 1);
 
-  // OpenSSL also offers finite fields of up to 8,192 bits, which any client could choose to waste the server's time.
+  // OpenSSL also offers finite fields of up to 8,192 bits, which any client could choose to waste
+  // the server's time.
   if (SSL_CTX_set1_groups_list(context, std::string("X25519:P-256:P-384:P-521").data()) != 1)
     return Error(Errc::internal, "OpenSSL: " + take_error_reason());
   TRY(set_protocols(context, contents));
@@ -175,7 +204,8 @@ TlsStream* Context::accept(std::unique_ptr<Stream>& stream) const {
   return static_cast<TlsStream*>(stream.get());
 }
 
-Result<std::unique_ptr<Stream>> Context::connect(std::unique_ptr<Stream> stream, const std::string& host, Time deadline) const {
+Result<std::unique_ptr<Stream>> Context::connect(std::unique_ptr<Stream> stream,
+                                                 const std::string& host, Time deadline) const {
   auto secured = std::make_unique<TlsStream>(env_, material_, std::move(stream), host);
   TRY(secured->handshake(deadline));
   return std::unique_ptr<Stream>(std::move(secured));
@@ -196,8 +226,9 @@ void Context::refresh(const Settings& settings, std::string_view owner) {
     return {};
   }();
   if (!refreshed && refreshed.error().detail != last_refusal_) {
-    env_.trace.emit(reload_refused,
-                    {{"of", owner}, {"why", refreshed.error().detail}, {"effect", "the present certificates stay in use"}});
+    env_.trace.emit(reload_refused, {{"of", owner},
+                                     {"why", refreshed.error().detail},
+                                     {"effect", "the present certificates stay in use"}});
   }
   last_refusal_ = refreshed.error().detail;
 }

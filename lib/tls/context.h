@@ -1,7 +1,9 @@
-// Context: the certificate, the trusted authorities and the rules of one end of TLS connections, as a server, a client, or both.
+// Context: the certificate, the trusted authorities and the rules of one end of TLS connections, as
+// a server, a client, or both.
 //
-// There are no session tickets and no session cache. Kafka's connections live long, a resumed session would outlive a change of
-// the trust store, and a ticket holds the machine's time, which a simulated run must not see.
+// There are no session tickets and no session cache. Kafka's connections live long, a resumed
+// session would outlive a change of the trust store, and a ticket holds the machine's time, which a
+// simulated run must not see.
 #pragma once
 
 #include <memory>
@@ -22,8 +24,9 @@ inline constexpr Duration refresh_interval = 3s;
 
 class Context {
  public:
-  /// Reads the files that `settings` name, which takes some milliseconds. The clock, tasks, trace and secrets of `env` outlive
-  /// this and its streams. Errors: invalid_argument, with the file or the key and what is wrong with it.
+  /// Reads the files that `settings` name, which takes some milliseconds. The clock, tasks, trace
+  /// and secrets of `env` outlive this and its streams. Errors: invalid_argument, with the file or
+  /// the key and what is wrong with it.
   static Result<std::unique_ptr<Context>> open(const Env& env, Role role, const Settings& settings);
 
   /// Wraps `stream` in the server side of TLS, and returns the wrapper, which `stream` now owns.
@@ -31,7 +34,8 @@ class Context {
   TlsStream* accept(std::unique_ptr<Stream>& stream) const;
   /// Wraps `stream` in the client side of TLS, and performs the handshake with `host`. Suspends.
   /// Errors: as TlsStream::handshake.
-  Result<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, const std::string& host, Time deadline) const;
+  Result<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, const std::string& host,
+                                          Time deadline) const;
 
   /// Checks whether refresh() would accept these settings and their files.
   /// Errors: as open(); also if the new certificate is not valid now, or lacks a name that the
@@ -48,7 +52,8 @@ class Context {
   std::optional<WallTime> expires_at() const;
 
  private:
-  Context(const Env& env, Role role, std::shared_ptr<Library> library) : env_(env), role_(role), library_(std::move(library)) {}
+  Context(const Env& env, Role role, std::shared_ptr<Library> library)
+      : env_(env), role_(role), library_(std::move(library)) {}
 
   Result<Settings> with_contents(Settings settings) const;
   Result<std::shared_ptr<const Material>> load(const Settings& contents) const;
@@ -58,7 +63,8 @@ class Context {
   const Role role_;
   const std::shared_ptr<Library> library_;
   // Volatile.
-  std::shared_ptr<const Material> material_;  // Each stream shares ownership of the material that it started with.
+  /// Each stream shares ownership of the material that it started with.
+  std::shared_ptr<const Material> material_;
   std::string last_refusal_;
 };
 

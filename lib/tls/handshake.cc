@@ -31,22 +31,27 @@ constexpr Duration alert_linger = 100ms;
 /// Saves a description of the rejected certificate, because OpenSSL does not keep the certificate.
 int note_refusal(int is_good, X509_STORE_CTX* check) {
   if (is_good == 1) return 1;
-  const auto* session = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const auto* session =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   const X509& certificate = *X509_STORE_CTX_get0_cert(check);
   const int code = X509_STORE_CTX_get_error(check);
   std::string why = X509_verify_cert_error_string(code);
-  const bool is_self_signed = code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
+  const bool is_self_signed = code == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
+                              code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
   if (code == X509_V_ERR_HOSTNAME_MISMATCH || code == X509_V_ERR_IP_ADDRESS_MISMATCH) {
     why += fmt::format("; its names are [{}]", fmt::join(hosts_of(certificate), ", "));
   } else if (code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || is_self_signed) {
     why = "its authority is not in the trust store";
   }
   auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));
-  if (refusal != nullptr) *refusal = fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(certificate), why);
+  if (refusal != nullptr)
+    *refusal =
+        fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(certificate), why);
   return 0;
 }
 
-/// Lets OpenSSL work on the input. Returns: whether the handshake is complete. If it has failed, `refusal` says why.
+/// Lets OpenSSL work on the input. Returns: whether the handshake is complete. If it has failed,
+/// `refusal` says why.
 bool advance(SSL* session, std::string& refusal) {
   ERR_clear_error();
   SSL_set_app_data(session, &refusal);
@@ -56,7 +61,9 @@ bool advance(SSL* session, std::string& refusal) {
   // OpenSSL reports the peer's alerts in a separate range of reason codes.
   const int alert = ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET;
   const std::string reason = take_error_reason();
-  if (refusal.empty()) refusal = alert >= 0 && alert <= UINT8_MAX ? "the peer has refused this end: " + reason : reason;
+  if (refusal.empty())
+    refusal =
+        alert >= 0 && alert <= UINT8_MAX ? "the peer has refused this end: " + reason : reason;
   return false;
 }
 
@@ -74,8 +81,10 @@ Result<> TlsStream::begin_session() {
 
   if (!server_) {
     SSL_set_accept_state(session_);
-    const int demand = settings.client_auth == ClientAuth::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
-    if (settings.client_auth != ClientAuth::none) SSL_set_verify(session_, SSL_VERIFY_PEER | demand, note_refusal);
+    const int demand =
+        settings.client_auth == ClientAuth::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
+    if (settings.client_auth != ClientAuth::none)
+      SSL_set_verify(session_, SSL_VERIFY_PEER | demand, note_refusal);
     return {};
   }
 
@@ -85,13 +94,17 @@ Result<> TlsStream::begin_session() {
   // An empty name would turn the check off.
   bool is_named = !server_->empty();
   if (is_address(*server_)) {
-    if (settings.verifies_host) is_named = X509_VERIFY_PARAM_set1_ip_asc(rules, server_->c_str()) == 1;
+    if (settings.verifies_host)
+      is_named = X509_VERIFY_PARAM_set1_ip_asc(rules, server_->c_str()) == 1;
   } else {
-    is_named = is_named &&
-               SSL_ctrl(session_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, std::string(*server_).data()) == 1;
-    if (settings.verifies_host) is_named = is_named && X509_VERIFY_PARAM_set1_host(rules, server_->data(), server_->size()) == 1;
+    is_named = is_named && SSL_ctrl(session_, SSL_CTRL_SET_TLSEXT_HOSTNAME,
+                                    TLSEXT_NAMETYPE_host_name, std::string(*server_).data()) == 1;
+    if (settings.verifies_host)
+      is_named =
+          is_named && X509_VERIFY_PARAM_set1_host(rules, server_->data(), server_->size()) == 1;
   }
-  if (!is_named) return Error(Errc::invalid_argument, fmt::format("'{}' is not the name of a host", *server_));
+  if (!is_named)
+    return Error(Errc::invalid_argument, fmt::format("'{}' is not the name of a host", *server_));
   return {};
 }
 
@@ -105,7 +118,10 @@ Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
     std::string refusal;
     const Time begin = clock_.now();
     const bool is_done = advance(session_, refusal);
-    if (!server_) estimate += (std::min(clock_.now() - begin, step_cost_max) - (is_new_flight ? estimate : Duration{})) / 8;
+    if (!server_)
+      estimate += (std::min(clock_.now() - begin, step_cost_max) -
+                   (is_new_flight ? estimate : Duration{})) /
+                  8;
     is_new_flight = wire_->output_bytes() > 0;
 
     const Result<> sent = wire_->send(deadline);
@@ -116,9 +132,12 @@ Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
 
     if (clock_.now() >= deadline) return Error(Errc::timed_out);
     if (!TRY(wire_->receive(flight_bytes, deadline))) {
-      return Error(Errc::truncated, server_
-                                        ? "the server has closed the connection during the TLS handshake; does it speak TLS?"
-                                        : "the client has closed the connection; does it trust this certificate and its names?");
+      return Error(
+          Errc::truncated,
+          server_
+              ? "the server has closed the connection during the TLS handshake; does it speak TLS?"
+              : "the client has closed the connection; does it trust this certificate and its "
+                "names?");
     }
   }
 }
@@ -129,7 +148,8 @@ Result<> TlsStream::name_client() {
   const std::string subject = subject_of(*certificate);
   client_name_ = material_->rules.name_of(subject);
   if (client_name_) return {};
-  return Error(Errc::invalid_argument, fmt::format("none of ssl.principal.mapping.rules matches {:.200}", subject));
+  return Error(Errc::invalid_argument,
+               fmt::format("none of ssl.principal.mapping.rules matches {:.200}", subject));
 }
 
 Result<> TlsStream::establish(Time deadline, const Charge& charge) {
@@ -137,9 +157,11 @@ Result<> TlsStream::establish(Time deadline, const Charge& charge) {
     // No session is created until the client sends something.
     if (!TRY(wire_->receive(flight_bytes, deadline))) return Error(Errc::closed);
     // Read as a frame length, the first bytes of a handshake would mean 369 MB.
-    is_plaintext_ = wire_->input().front() != SSL3_RT_HANDSHAKE && material_->settings.allows_plaintext;
+    is_plaintext_ =
+        wire_->input().front() != SSL3_RT_HANDSHAKE && material_->settings.allows_plaintext;
     if (!is_plaintext_ && wire_->input().front() != SSL3_RT_HANDSHAKE)
-      return Error(Errc::invalid_argument, "the client speaks plain text to a port that expects TLS");
+      return Error(Errc::invalid_argument,
+                   "the client speaks plain text to a port that expects TLS");
   }
 
   if (!is_plaintext_) {
@@ -161,9 +183,11 @@ Result<> TlsStream::handshake(Time deadline, const Charge& charge) {
   is_broken_ = !established;
   if (established) return {};
   Error error = established.error();
-  if (error == Errc::timed_out && error.detail.empty()) error.detail = "the TLS handshake takes too long";
+  if (error == Errc::timed_out && error.detail.empty())
+    error.detail = "the TLS handshake takes too long";
   // A load balancer's health check just connects and disconnects.
-  const bool is_probe = error == Errc::closed || (error == Errc::connection_reset && session_ == nullptr);
+  const bool is_probe =
+      error == Errc::closed || (error == Errc::connection_reset && session_ == nullptr);
   if (!server_ && !is_probe && error != Errc::cancelled) {
     const std::string why = error.detail.empty() ? to_string(error) : error.detail;
     trace_.emit(handshake_failed, {{"peer", peer().host}, {"port", local().port}, {"why", why}});

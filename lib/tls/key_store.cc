@@ -15,7 +15,9 @@ constexpr std::string_view pem_dashes = "-----";
 
 Error unusable(const Source& source, std::string_view why) {
   ERR_clear_error();
-  return {Errc::invalid_argument, fmt::format("{}: {}", source.path.empty() ? "the PEM text of a setting" : source.path, why)};
+  return {
+      Errc::invalid_argument,
+      fmt::format("{}: {}", source.path.empty() ? "the PEM text of a setting" : source.path, why)};
 }
 
 /// Restores the line breaks that OpenSSL needs. PEM in a properties file has no line breaks, or has
@@ -40,7 +42,8 @@ std::string with_line_breaks(std::string_view text) {
       }
     }
 
-    for (std::size_t i = 0; i < digits.size(); i += line_bytes) lines += digits.substr(i, line_bytes) + "\n";
+    for (std::size_t i = 0; i < digits.size(); i += line_bytes)
+      lines += digits.substr(i, line_bytes) + "\n";
   }
   return lines;
 }
@@ -55,16 +58,20 @@ Result<std::string> pkcs12_as_pem(const Source& source) {
   X509* own = nullptr;
   STACK_OF(X509)* others = nullptr;
   if (PKCS12_parse(store.get(), source.password.c_str(), &key, &own, &others) != 1) {
-    if (ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE) return unusable(source, "the password is wrong");
-    return unusable(source, fmt::format("cannot be decrypted ({}). If it uses the old cipher RC2, convert it: openssl pkcs12 "
-                                        "-legacy -noenc -in {} -out store.pem",
-                                        take_error_reason(), source.path));
+    if (ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE)
+      return unusable(source, "the password is wrong");
+    return unusable(source,
+                    fmt::format("cannot be decrypted ({}). If it uses the old cipher RC2, convert "
+                                "it: openssl pkcs12 -legacy -noenc -in {} -out store.pem",
+                                take_error_reason(), source.path));
   }
 
   const Owned<BIO> pem(BIO_new(BIO_s_mem()), BIO_free_all);
-  if (key != nullptr) PEM_write_bio_PrivateKey(pem.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
+  if (key != nullptr)
+    PEM_write_bio_PrivateKey(pem.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
   if (own != nullptr) PEM_write_bio_X509(pem.get(), own);
-  for (int i = 0; i < sk_X509_num(others); ++i) PEM_write_bio_X509(pem.get(), sk_X509_value(others, i));
+  for (int i = 0; i < sk_X509_num(others); ++i)
+    PEM_write_bio_X509(pem.get(), sk_X509_value(others, i));
 
   EVP_PKEY_free(key);
   X509_free(own);
@@ -74,9 +81,11 @@ Result<std::string> pkcs12_as_pem(const Source& source) {
 
 Result<std::string> as_pem(const Source& source) {
   if (source.text.starts_with("\xfe\xed\xfe\xed") || source.text.starts_with("\xce\xce\xce\xce")) {
-    return unusable(source, fmt::format("Java's own format of key stores (JKS) cannot be read. Convert it: keytool "
-                                        "-importkeystore -srckeystore {0} -destkeystore {0}.p12 -deststoretype PKCS12",
-                                        source.path));
+    return unusable(
+        source,
+        fmt::format("Java's own format of key stores (JKS) cannot be read. Convert it: keytool "
+                    "-importkeystore -srckeystore {0} -destkeystore {0}.p12 -deststoretype PKCS12",
+                    source.path));
   }
   if (source.text.find(pem_begin) == std::string::npos) return pkcs12_as_pem(source);
   return source.path.empty() ? with_line_breaks(source.text) : source.text;
@@ -84,7 +93,8 @@ Result<std::string> as_pem(const Source& source) {
 
 /// Without this callback, OpenSSL would prompt for the password on the terminal.
 int give_password(char* buffer, int capacity, int, void* password) {
-  return static_cast<int>(static_cast<const std::string*>(password)->copy(buffer, static_cast<std::size_t>(capacity)));
+  return static_cast<int>(
+      static_cast<const std::string*>(password)->copy(buffer, static_cast<std::size_t>(capacity)));
 }
 
 }  // namespace
@@ -99,12 +109,15 @@ Result<Source> with_content(Secrets& secrets, Source source) {
 
 Result<Owned<EVP_PKEY>> read_key(const Library& library, const Source& source) {
   const std::string pem = TRY(as_pem(source));
-  if (pem.find("PRIVATE KEY-----") == std::string::npos) return unusable(source, "there is no private key in it");
+  if (pem.find("PRIVATE KEY-----") == std::string::npos)
+    return unusable(source, "there is no private key in it");
   std::string password = source.password;
-  Owned<EVP_PKEY> key(PEM_read_bio_PrivateKey_ex(reader_of(pem).get(), nullptr, give_password, &password, library.get(), nullptr),
+  Owned<EVP_PKEY> key(PEM_read_bio_PrivateKey_ex(reader_of(pem).get(), nullptr, give_password,
+                                                 &password, library.get(), nullptr),
                       EVP_PKEY_free);
   if (key) return key;
-  return unusable(source, pem.find("ENCRYPTED") != std::string::npos ? "the key's password is wrong" : "the key is damaged");
+  return unusable(source, pem.find("ENCRYPTED") != std::string::npos ? "the key's password is wrong"
+                                                                     : "the key is damaged");
 }
 
 Result<Certificates> read_certificates(const Library& library, const Source& source) {
@@ -116,7 +129,8 @@ Result<Certificates> read_certificates(const Library& library, const Source& sou
   ERR_clear_error();
   for (;;) {
     X509* next = X509_new_ex(library.get(), nullptr);
-    const bool is_read = PEM_read_bio_X509_AUX(reader.get(), &next, give_password, &no_password) != nullptr;
+    const bool is_read =
+        PEM_read_bio_X509_AUX(reader.get(), &next, give_password, &no_password) != nullptr;
     Owned<X509> certificate(next, X509_free);
     if (!is_read) break;
     certificates.push_back(std::move(certificate));

@@ -1,4 +1,5 @@
-// Reads private keys and certificates from PEM and PKCS12. This header is for the sources of tls/ alone.
+// Reads private keys and certificates from PEM and PKCS12. This header is for the sources of tls/
+// alone.
 #pragma once
 
 #include <string>

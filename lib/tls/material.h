@@ -1,4 +1,5 @@
-// Material: what a Context has loaded from one version of its settings and files. This header is for the sources of tls/ alone.
+// Material: what a Context has loaded from one version of its settings and files. This header is
+// for the sources of tls/ alone.
 #pragma once
 
 #include <memory>
@@ -12,7 +13,7 @@ namespace faultline::tls {
 
 struct Material {
   std::shared_ptr<Library> library;  // This member is first, so that it is destroyed last.
-  Settings settings;  // The settings, with the contents of each source loaded.
+  Settings settings;                 // The settings, with the contents of each source loaded.
   PrincipalRules rules;
   /// This side's certificate comes first. The chain is empty for a client that has no key.
   Certificates chain;

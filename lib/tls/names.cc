@@ -12,15 +12,16 @@ namespace {
 
 // The attribute keywords from RFC 2253, section 2.3. Every other attribute is written as its OID
 // and its encoding.
-constexpr auto attribute_keywords = std::to_array<std::pair<int, std::string_view>>({{NID_commonName, "CN"},
-                                                                                     {NID_localityName, "L"},
-                                                                                     {NID_stateOrProvinceName, "ST"},
-                                                                                     {NID_organizationName, "O"},
-                                                                                     {NID_organizationalUnitName, "OU"},
-                                                                                     {NID_countryName, "C"},
-                                                                                     {NID_streetAddress, "STREET"},
-                                                                                     {NID_domainComponent, "DC"},
-                                                                                     {NID_userId, "UID"}});
+constexpr auto attribute_keywords =
+    std::to_array<std::pair<int, std::string_view>>({{NID_commonName, "CN"},
+                                                     {NID_localityName, "L"},
+                                                     {NID_stateOrProvinceName, "ST"},
+                                                     {NID_organizationName, "O"},
+                                                     {NID_organizationalUnitName, "OU"},
+                                                     {NID_countryName, "C"},
+                                                     {NID_streetAddress, "STREET"},
+                                                     {NID_domainComponent, "DC"},
+                                                     {NID_userId, "UID"}});
 
 /// Copies and frees a buffer that OpenSSL has allocated.
 std::string take_bytes(unsigned char* bytes, int size) {
@@ -32,12 +33,14 @@ std::string take_bytes(unsigned char* bytes, int size) {
 std::string escaped(std::string_view value) {
   std::string text;
   for (std::size_t i = 0; i < value.size(); ++i) {
-    const bool is_outer_blank = value[i] == ' ' && (i < value.find_first_not_of(' ') || i > value.find_last_not_of(' '));
+    const bool is_outer_blank =
+        value[i] == ' ' && (i < value.find_first_not_of(' ') || i > value.find_last_not_of(' '));
     if (value[i] == '\0') {
       text += "\\00";
       continue;
     }
-    if (is_outer_blank || std::string_view(",=+<>#;\"\\").find(value[i]) != std::string_view::npos) text += '\\';
+    if (is_outer_blank || std::string_view(",=+<>#;\"\\").find(value[i]) != std::string_view::npos)
+      text += '\\';
     text += value[i];
   }
   return text;
@@ -66,7 +69,8 @@ WallTime wall_time_of(const ASN1_TIME* time) {
   int days = 0;
   int seconds = 0;
   ASN1_TIME_diff(&days, &seconds, epoch.get(), time);
-  return WallTime(std::chrono::days(std::clamp(days, -days_max, days_max)) + std::chrono::seconds(seconds));
+  return WallTime(std::chrono::days(std::clamp(days, -days_max, days_max)) +
+                  std::chrono::seconds(seconds));
 }
 
 }  // namespace
@@ -79,7 +83,9 @@ std::string subject_of(const X509& certificate) {
   for (int i = 0; i < count; ++i) {
     const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(name, i);
     part += (part.empty() ? "" : "+") + attribute_text(entry);
-    if (i + 1 < count && X509_NAME_ENTRY_set(X509_NAME_get_entry(name, i + 1)) == X509_NAME_ENTRY_set(entry)) continue;
+    if (i + 1 < count &&
+        X509_NAME_ENTRY_set(X509_NAME_get_entry(name, i + 1)) == X509_NAME_ENTRY_set(entry))
+      continue;
     subject.insert(0, subject.empty() ? part : part + ",");
     part.clear();
   }
@@ -87,8 +93,9 @@ std::string subject_of(const X509& certificate) {
 }
 
 std::set<std::string> hosts_of(const X509& certificate) {
-  const Owned<GENERAL_NAMES> names(
-      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(&certificate, NID_subject_alt_name, nullptr, nullptr)), GENERAL_NAMES_free);
+  const Owned<GENERAL_NAMES> names(static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(
+                                       &certificate, NID_subject_alt_name, nullptr, nullptr)),
+                                   GENERAL_NAMES_free);
   std::set<std::string> hosts;
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
     const Owned<BIO> text(BIO_new(BIO_s_mem()), BIO_free_all);
@@ -102,8 +109,12 @@ bool is_address(const std::string& host) {
   return Owned<ASN1_OCTET_STRING>(a2i_IPADDRESS(host.c_str()), ASN1_OCTET_STRING_free) != nullptr;
 }
 
-WallTime start_of(const X509& certificate) { return wall_time_of(X509_get0_notBefore(&certificate)); }
+WallTime start_of(const X509& certificate) {
+  return wall_time_of(X509_get0_notBefore(&certificate));
+}
 
-WallTime expiry_of(const X509& certificate) { return wall_time_of(X509_get0_notAfter(&certificate)); }
+WallTime expiry_of(const X509& certificate) {
+  return wall_time_of(X509_get0_notAfter(&certificate));
+}
 
 }  // namespace faultline::tls

@@ -27,7 +27,8 @@ std::optional<std::string_view> take_field(std::string_view& text) {
 std::string expanded(std::string_view replacement, const std::vector<std::string_view>& groups) {
   std::string name;
   for (std::size_t i = 0; i < replacement.size(); ++i) {
-    const std::optional<std::size_t> group = integer_value<std::size_t>(replacement.substr(i + 1, 1));
+    const std::optional<std::size_t> group =
+        integer_value<std::size_t>(replacement.substr(i + 1, 1));
     if (replacement[i] == '$' && group && *group < groups.size()) {
       name += groups[*group];
       ++i;
@@ -46,7 +47,8 @@ Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
   do {
     const std::string_view start = text = without_blanks(text);
     const auto wrong = [&](std::string_view why) {
-      return Error(Errc::invalid_argument, fmt::format("ssl.principal.mapping.rules: {} at '{}'", why, start));
+      return Error(Errc::invalid_argument,
+                   fmt::format("ssl.principal.mapping.rules: {} at '{}'", why, start));
     };
 
     std::optional<std::string_view> pattern = "(?s).*";

@@ -1,4 +1,5 @@
-// PrincipalRules: Kafka's ssl.principal.mapping.rules (KIP-371), which turn the subject of a certificate into a user's name.
+// PrincipalRules: Kafka's ssl.principal.mapping.rules (KIP-371), which turn the subject of a
+// certificate into a user's name.
 //
 //   RULE:^CN=([^,]*),OU=services$/$1/L, DEFAULT
 //

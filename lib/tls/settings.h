@@ -12,10 +12,11 @@
 
 namespace faultline::tls {
 
-/// Keys or certificates: in a file, as PEM or PKCS12, or in the setting itself, as PEM. The content tells the format.
+/// Keys or certificates: in a file, as PEM or PKCS12, or in the setting itself, as PEM. The content
+/// tells the format.
 struct Source {
   std::string path = {};
-  std::string text = {};  // The text is used if there is no path.
+  std::string text = {};      // The text is used if there is no path.
   std::string password = {};  // The password for a PKCS12 file or an encrypted PEM key.
 
   bool is_given() const { return !path.empty() || !text.empty(); }
@@ -26,8 +27,11 @@ enum class ClientAuth : std::uint8_t { none, requested, required };
 
 struct Settings {
   Source key = {};
-  Source chain = {};  // The key's certificate and the chain up to its authority. They may be in the same file as the key.
-  Source trust = {};  // Without a trust store, a client trusts the machine's certificate authorities.
+  /// The key's certificate and the chain up to its authority. They may be in the same file as the
+  /// key.
+  Source chain = {};
+  /// Without a trust store, a client trusts the machine's certificate authorities.
+  Source trust = {};
   std::string protocols = "TLSv1.2,TLSv1.3";
   /// Lists IANA names. If empty, the suites with forward secrecy and AEAD are used.
   std::string cipher_suites = {};
@@ -54,7 +58,8 @@ struct Settings {
 
 using Properties = std::map<std::string, std::string, std::less<>>;
 
-/// Reads the ssl.* keys of Kafka's brokers and Java clients (KIP-651), and those of librdkafka. Other keys are ignored.
+/// Reads the ssl.* keys of Kafka's brokers and Java clients (KIP-651), and those of librdkafka.
+/// Other keys are ignored.
 /// Errors: invalid_argument, with the key.
 Result<Settings> settings_of(const Properties& properties);
 

@@ -23,12 +23,14 @@ constexpr std::size_t receive_bytes_min = 1024;
 // During a read, OpenSSL writes only alerts, which are sent with the next write.
 constexpr std::size_t alert_bytes_max = 1024;
 
-std::size_t with_overhead(std::size_t bytes) { return bytes + (bytes / record_bytes_max + 1) * record_overhead_max; }
+std::size_t with_overhead(std::size_t bytes) {
+  return bytes + (bytes / record_bytes_max + 1) * record_overhead_max;
+}
 
 }  // namespace
 
-TlsStream::TlsStream(const Env& env, std::shared_ptr<const Material> material, std::unique_ptr<Stream> inner,
-                     std::optional<std::string> server)
+TlsStream::TlsStream(const Env& env, std::shared_ptr<const Material> material,
+                     std::unique_ptr<Stream> inner, std::optional<std::string> server)
     : clock_(env.clock),
       trace_(env.trace),
       material_(std::move(material)),
@@ -75,29 +77,37 @@ Result<std::size_t> TlsStream::decrypt(MutableBytes buffer) {
 Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
   ENSURE(!buffer.empty());
   TRY(usable());
-  if (is_plaintext_) return wire_->input().empty() ? wire_->inner().read_some(buffer, deadline) : wire_->take_input(buffer);
+  if (is_plaintext_)
+    return wire_->input().empty() ? wire_->inner().read_some(buffer, deadline)
+                                  : wire_->take_input(buffer);
 
   for (bool has_received = false;; has_received = true) {
     const std::size_t output_before = wire_->output_bytes();
     const std::size_t count = TRY(decrypt(buffer));
-    if (wire_->output_bytes() > std::max(output_before, alert_bytes_max)) return broken("the peer keeps asking to renegotiate");
+    if (wire_->output_bytes() > std::max(output_before, alert_bytes_max))
+      return broken("the peer keeps asking to renegotiate");
     if (count > 0 || (SSL_get_shutdown(session_) & SSL_RECEIVED_SHUTDOWN) != 0) return count;
 
     // Check the deadline, because a peer can keep sending empty records forever.
     if (has_received && clock_.now() >= deadline) return Error(Errc::timed_out);
 
-    const bool is_inside_record = SSL_has_pending(session_) == 1 || std::string_view(SSL_rstate_string(session_)) == "RB";
+    const bool is_inside_record =
+        SSL_has_pending(session_) == 1 || std::string_view(SSL_rstate_string(session_)) == "RB";
     // An idle connection waits for data with the caller's small buffer, which exists anyway.
-    const bool may_be_idle = !is_inside_record && buffer.size() >= receive_bytes_min && buffer.size() <= record_bytes_max;
-    const std::size_t wanted =
-        std::clamp(buffer.size(), is_inside_record ? record_bytes_max : receive_bytes_min, transfer_bytes_max);
-    if (TRY(may_be_idle ? wire_->receive_through(buffer, deadline) : wire_->receive(with_overhead(wanted), deadline))) continue;
+    const bool may_be_idle = !is_inside_record && buffer.size() >= receive_bytes_min &&
+                             buffer.size() <= record_bytes_max;
+    const std::size_t wanted = std::clamp(
+        buffer.size(), is_inside_record ? record_bytes_max : receive_bytes_min, transfer_bytes_max);
+    if (TRY(may_be_idle ? wire_->receive_through(buffer, deadline)
+                        : wire_->receive(with_overhead(wanted), deadline)))
+      continue;
     if (is_inside_record) return broken("the stream ends inside a record");
     return std::size_t{0};
   }
 }
 
-/// Small pieces are gathered into full records, since each record costs as much as a kilobyte of its data.
+/// Small pieces are gathered into full records, since each record costs as much as a kilobyte of
+/// its data.
 Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
   std::size_t total = 0;
   for (const Bytes piece : pieces) total = std::min(total + piece.size(), transfer_bytes_max);
@@ -126,7 +136,8 @@ Result<std::size_t> TlsStream::encrypt(std::span<const Bytes> pieces) {
     }
 
     std::size_t count = 0;
-    if (SSL_write_ex(session_, record.data(), size, &count) != 1) return broken(take_error_reason());
+    if (SSL_write_ex(session_, record.data(), size, &count) != 1)
+      return broken(take_error_reason());
     left -= size;
   }
   return total;

@@ -1,10 +1,12 @@
 // TlsStream: a Stream that encrypts another Stream, and keeps all guarantees of runtime/network.h.
 //
-// OpenSSL sees two buffers and never the stream, so no fiber is suspended inside OpenSSL, and one fiber may read while another
-// writes. The buffers exist only while they hold bytes, or while a read waits.
+// OpenSSL sees two buffers and never the stream, so no fiber is suspended inside OpenSSL, and one
+// fiber may read while another writes. The buffers exist only while they hold bytes, or while a
+// read waits.
 //
-// A record that was encrypted has to be sent. If the deadline of a write comes before all of its records have left, the write
-// counts them as written, and a fiber of the stream sends the rest. The next write waits for that fiber.
+// A record that was encrypted has to be sent. If the deadline of a write comes before all of its
+// records have left, the write counts them as written, and a fiber of the stream sends the rest.
+// The next write waits for that fiber.
 #pragma once
 
 #include <functional>
@@ -36,14 +38,16 @@ class TlsStream final : public Stream {
 
   /// Performs the handshake. A server logs a failure. Suspends.
   /// Requires: called once, before any read or write.
-  /// Errors: invalid_argument (one end has refused the other, and the detail says why); truncated (the peer has closed the
-  /// connection during the handshake); closed (a client has closed it without a byte); those of Stream and of `charge`.
+  /// Errors: invalid_argument (one end has refused the other, and the detail says why); truncated
+  /// (the peer has closed the connection during the handshake); closed (a client has closed it
+  /// without a byte); those of Stream and of `charge`.
   Result<> handshake(Time deadline, const Charge& charge = {});
   /// The name that the principal rules give to the client's certificate, if it has shown one.
   const std::optional<std::string>& client_name() const { return client_name_; }
 
-  /// A record that fails its check is a connection_reset. An end of the inner stream between two records is an orderly end: many
-  /// clients send no close_notify, and our protocols notice a frame that is cut off.
+  /// A record that fails its check is a connection_reset. An end of the inner stream between two
+  /// records is an orderly end: many clients send no close_notify, and our protocols notice a frame
+  /// that is cut off.
   Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override;
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
   Result<> shutdown_write() override;
@@ -66,7 +70,8 @@ class TlsStream final : public Stream {
   Clock& clock_;
   Trace& trace_;
   const std::shared_ptr<const Material> material_;
-  const std::shared_ptr<Wire> wire_;  // The fiber that sends the rest of a write shares ownership of the wire.
+  /// The fiber that sends the rest of a write shares ownership of the wire.
+  const std::shared_ptr<Wire> wire_;
   const std::optional<std::string> server_;
   // Volatile.
   ssl_st* session_ = nullptr;

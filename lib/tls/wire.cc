@@ -12,21 +12,24 @@ BIO* Wire::make_bio() {
   static const BIO_METHOD* const method = [] {
     BIO_METHOD* const made = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "wire");
     BIO_meth_set_read_ex(made, [](BIO* bio, char* data, std::size_t size, std::size_t* count) {
-      *count = static_cast<Wire*>(BIO_get_data(bio))->take_input({reinterpret_cast<std::uint8_t*>(data), size});
+      *count = static_cast<Wire*>(BIO_get_data(bio))
+                   ->take_input({reinterpret_cast<std::uint8_t*>(data), size});
       BIO_clear_retry_flags(bio);
       if (*count == 0) BIO_set_retry_read(bio);
       return *count > 0 ? 1 : 0;
     });
 
-    BIO_meth_set_write_ex(made, [](BIO* bio, const char* data, std::size_t size, std::size_t* count) {
-      Wire& wire = *static_cast<Wire*>(BIO_get_data(bio));
-      wire.reserve_output(size);
-      std::memcpy(wire.output_.buffer.data() + wire.output_.end, data, size);
-      wire.output_.end += * count = size;
-      return 1;
-    });
+    BIO_meth_set_write_ex(made,
+                          [](BIO* bio, const char* data, std::size_t size, std::size_t* count) {
+                            Wire& wire = *static_cast<Wire*>(BIO_get_data(bio));
+                            wire.reserve_output(size);
+                            std::memcpy(wire.output_.buffer.data() + wire.output_.end, data, size);
+                            wire.output_.end += * count = size;
+                            return 1;
+                          });
 
-    BIO_meth_set_ctrl(made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
+    BIO_meth_set_ctrl(
+        made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
     return made;
   }();
 
@@ -103,11 +106,13 @@ Result<> Wire::send(Time deadline, bool is_last) {
     return written;
   };
   Result<> written = write_output(deadline);
-  if (written || (written.error() != Errc::timed_out && written.error() != Errc::cancelled)) return finish(std::move(written));
+  if (written || (written.error() != Errc::timed_out && written.error() != Errc::cancelled))
+    return finish(std::move(written));
   // The fiber has no TaskGroup, because a stream's destructor does not wait. The destructor resets
   // the inner stream, which ends the fiber.
-  tasks_.spawn_root("tls sender",
-                    [self = shared_from_this(), finish] { static_cast<void>(finish(self->write_output(no_deadline))); });
+  tasks_.spawn_root("tls sender", [self = shared_from_this(), finish] {
+    static_cast<void>(finish(self->write_output(no_deadline)));
+  });
   return {};
 }
 

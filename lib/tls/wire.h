@@ -22,7 +22,8 @@ class Wire : public std::enable_shared_from_this<Wire> {
   /// the BIO, and this Wire must outlive it.
   bio_st* make_bio();
 
-  /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its end. Errors: as Stream.
+  /// Reads up to `bytes_max` from the inner stream, unless there is input. Returns: false at its
+  /// end. Errors: as Stream.
   Result<bool> receive(std::size_t bytes_max, Time deadline);
   /// Like receive(), but reads into the caller's `scratch` and overwrites it. This costs a copy,
   /// but needs no memory while waiting.
@@ -61,7 +62,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   const std::unique_ptr<Stream> inner_;
   // Volatile.
   Run input_;
-  Run output_;  // OpenSSL appends to this buffer, even during a read.
+  Run output_;   // OpenSSL appends to this buffer, even during a read.
   Run leaving_;  // This buffer must not move while the inner stream is writing it.
   bool is_sending_ = false;
   bool ends_after_output_ = false;

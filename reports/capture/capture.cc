@@ -15,7 +15,8 @@ namespace faultline::reports {
 struct Capture::State {
   struct InFlight {
     std::uint64_t end = 0;  // The end position of the message in its direction's byte stream.
-    std::optional<std::size_t> position{};  // The message's index in the diagram, if the message is kept.
+    // The message's index in the diagram, if the message is kept.
+    std::optional<std::size_t> position{};
     std::optional<Message> watched{};  // The message to pass to on_abandoned.
   };
   struct Direction {
@@ -26,7 +27,8 @@ struct Capture::State {
   struct Conversation {
     Decoder decoder;
     std::array<Direction, 2> directions;
-    bool watched = false;  // Whether the last request is relevant to on_abandoned and has not been reported yet.
+    // Whether the last request is relevant to on_abandoned and has not been reported yet.
+    bool watched = false;
     bool client_closed = false;
   };
 
@@ -34,7 +36,8 @@ struct Capture::State {
 
   std::string target_of(const sim::FaultEvent& fault) const {
     if (fault.node == sim::no_node || fault.kind == sim::FaultKind::partition) return fault.detail;
-    return world.name_of(fault.node) + (fault.peer == sim::no_node ? "" : " <> " + world.name_of(fault.peer));
+    return world.name_of(fault.node) +
+           (fault.peer == sim::no_node ? "" : " <> " + world.name_of(fault.peer));
   }
 
   // Copies the new nodes and faults into the diagram, and the end times of faults that were still
@@ -42,13 +45,18 @@ struct Capture::State {
   void catch_up() {
     diagram.end = in_diagram(world.now());
     while (diagram.lanes.size() < world.node_count())
-      diagram.lanes.push_back({world.name_of(sim::NodeId(static_cast<sim::NodeId::rep>(diagram.lanes.size()))), true});
+      diagram.lanes.push_back(
+          {world.name_of(sim::NodeId(static_cast<sim::NodeId::rep>(diagram.lanes.size()))), true});
     const std::vector<sim::FaultEvent>& faults = world.faults().events();
     for (std::size_t i = diagram.faults.size(); i < faults.size(); ++i) {
-      diagram.faults.push_back({std::string(to_string(faults[i].kind)), target_of(faults[i]), in_diagram(faults[i].start), {}});
+      diagram.faults.push_back({std::string(to_string(faults[i].kind)),
+                                target_of(faults[i]),
+                                in_diagram(faults[i].start),
+                                {}});
       lasting.push_back(i);
     }
-    for (const std::size_t i : lasting) diagram.faults[i].end = in_diagram(std::min(faults[i].end, world.now()));
+    for (const std::size_t i : lasting)
+      diagram.faults[i].end = in_diagram(std::min(faults[i].end, world.now()));
     std::erase_if(lasting, [&](std::size_t i) { return faults[i].end <= world.now(); });
   }
 
@@ -72,10 +80,11 @@ struct Capture::State {
 
       const Content& content = message->content;
       if (flow.to_server) conversation.watched = options.on_abandoned && !content.routine;
-      const bool watched = conversation.watched && (flow.to_server || !(content.error || content.one_way));
-      send(
-          direction, watched,
-          {world.name_of(flow.from), world.name_of(flow.to), in_diagram(world.now()), std::nullopt, std::move(message->content)});
+      const bool watched =
+          conversation.watched && (flow.to_server || !(content.error || content.one_way));
+      send(direction, watched,
+           {world.name_of(flow.from), world.name_of(flow.to), in_diagram(world.now()), std::nullopt,
+            std::move(message->content)});
       if (conversation.client_closed) lose_responses(conversation);
     }
   }
@@ -97,7 +106,9 @@ struct Capture::State {
       auto& [end, position, watched] = in_flight.front();
       if (position) diagram.messages[*position].arrived = in_diagram(world.now());
       if (!watched || !flow.to_server) continue;
-      Time& newest = newest_arrived.try_emplace({flow.from, flow.to, watched->content.kind}, watched->sent).first->second;
+      Time& newest =
+          newest_arrived.try_emplace({flow.from, flow.to, watched->content.kind}, watched->sent)
+              .first->second;
       newest = std::max(newest, watched->sent);
       if (!conversation.client_closed && newest == watched->sent) continue;
       watched->arrived = in_diagram(world.now());
@@ -115,17 +126,21 @@ struct Capture::State {
 
   void lose_responses(Conversation& conversation) const {
     for (InFlight& response : conversation.directions[1].in_flight) {
-      if (const std::optional<Message> lost = std::exchange(response.watched, std::nullopt)) options.on_abandoned(*lost, false);
+      if (const std::optional<Message> lost = std::exchange(response.watched, std::nullopt))
+        options.on_abandoned(*lost, false);
     }
   }
 
   void on_event(const sim::TraceEvent& traced) {
     // The world adds a fault to its list only after tracing the fault.
-    if (traced.kind == sim::TraceKind::fault) return world.schedule(world.now(), [this] { catch_up(); });
+    if (traced.kind == sim::TraceKind::fault)
+      return world.schedule(world.now(), [this] { catch_up(); });
     catch_up();
     Mark mark{.at = in_diagram(traced.at), .lane = world.name_of(traced.node)};
-    mark.text = traced.kind == sim::TraceKind::node_start ? "the process starts" : "the process has ended";
-    if (traced.point != nullptr) mark.text = fmt::format("{} {}", traced.point->name, sim::format_fields(traced.fields));
+    mark.text =
+        traced.kind == sim::TraceKind::node_start ? "the process starts" : "the process has ended";
+    if (traced.point != nullptr)
+      mark.text = fmt::format("{} {}", traced.point->name, sim::format_fields(traced.fields));
     for (const TraceField& field : traced.fields) {
       if (field.key == "partition" || field.key == "log") mark.subject = field.text;
     }
@@ -143,15 +158,21 @@ struct Capture::State {
 
 std::optional<Decoded> decode_as_bytes(const sim::Flow& /*flow*/, Bytes pending) {
   const Bytes shown = pending.first(std::min<std::size_t>(pending.size(), 64));
-  return Decoded{
-      pending.size(),
-      {.kind = "Data", .gist = fmt::format("{} bytes", pending.size()), .text = fmt::format("{:02x}", fmt::join(shown, " "))}};
+  return Decoded{pending.size(),
+                 {.kind = "Data",
+                  .gist = fmt::format("{} bytes", pending.size()),
+                  .text = fmt::format("{:02x}", fmt::join(shown, " "))}};
 }
 
-Capture::Capture(sim::World& world, CaptureOptions options) : state_(std::make_shared<State>(State{world, std::move(options)})) {
+Capture::Capture(sim::World& world, CaptureOptions options)
+    : state_(std::make_shared<State>(State{world, std::move(options)})) {
   state_->diagram.begin = state_->in_diagram(world.now());
-  world.tap().on_write = [state = state_](const sim::Flow& flow, Bytes bytes) { state->on_write(flow, bytes); };
-  world.tap().on_arrival = [state = state_](const sim::Flow& flow, std::uint64_t bytes) { state->on_arrival(flow, bytes); };
+  world.tap().on_write = [state = state_](const sim::Flow& flow, Bytes bytes) {
+    state->on_write(flow, bytes);
+  };
+  world.tap().on_arrival = [state = state_](const sim::Flow& flow, std::uint64_t bytes) {
+    state->on_arrival(flow, bytes);
+  };
   world.tap().on_close = [state = state_](const sim::Flow& flow) { state->on_close(flow); };
   world.on_event([state = state_](const sim::TraceEvent& traced) { state->on_event(traced); });
 }

@@ -3,9 +3,11 @@
 //
 //   reports::Capture capture(world, {.decoder = decode});      // before the world runs
 //   world.run_for(10s);
-//   std::string html = reports::page_html({.name = "my log", .verdict = "failed", .headline = "7 is lost"}, capture.take());
+//   std::string html = reports::page_html({.name = "my log", .verdict = "failed", .headline = "7 is
+//   lost"}, capture.take());
 //
-// The simulator carries streams of bytes. A decoder tells where a message ends and what it says. Guide: docs/testing/reports.md.
+// The simulator carries streams of bytes. A decoder tells where a message ends and what it says.
+// Guide: docs/testing/reports.md.
 #pragma once
 
 #include <cstddef>
@@ -24,8 +26,9 @@ struct Decoded {
   Content content{};
 };
 
-/// Reads the first message of `pending`, the bytes of `flow` that were written and are not decoded yet. Returns: nothing if the
-/// message is not complete. Each connection gets a copy of its own for both directions, so a decoder can remember requests.
+/// Reads the first message of `pending`, the bytes of `flow` that were written and are not decoded
+/// yet. Returns: nothing if the message is not complete. Each connection gets a copy of its own for
+/// both directions, so a decoder can remember requests.
 using Decoder = std::function<std::optional<Decoded>(const sim::Flow& flow, Bytes pending)>;
 
 /// For an unknown protocol: each write is a message, shown in hexadecimal.
@@ -37,9 +40,10 @@ struct CaptureOptions {
   /// Decides whether to keep a message that is sent at this diagram time. The messages of a long
   /// run do not all fit into memory.
   std::function<bool(Time)> keeps = [](Time) { return true; };
-  /// Called for each message, kept or not, that a client has given up on: a request that arrives after the client has closed the
-  /// connection or after a later request of its kind, and a response that has not arrived when the client closes the connection.
-  /// Routine requests, their responses, and errors are left out.
+  /// Called for each message, kept or not, that a client has given up on: a request that arrives
+  /// after the client has closed the connection or after a later request of its kind, and a
+  /// response that has not arrived when the client closes the connection. Routine requests, their
+  /// responses, and errors are left out.
   std::function<void(const Message& message, bool is_request)> on_abandoned{};
 };
 
@@ -54,7 +58,9 @@ class Capture {
 
  private:
   struct State;
-  std::shared_ptr<State> state_;  // The world's listeners share this state, so that the Capture and the world can be destroyed in either order.
+  /// The world's listeners share this state, so that the Capture and the world can be destroyed in
+  /// either order.
+  std::shared_ptr<State> state_;
 };
 
 }  // namespace faultline::reports

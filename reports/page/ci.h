@@ -1,7 +1,8 @@
-// Verdicts for continuous integration: JUnit's XML, which most CI systems display, and GitHub's annotations. Guide:
-// docs/testing/ci.md.
+// Verdicts for continuous integration: JUnit's XML, which most CI systems display, and GitHub's
+// annotations. Guide: docs/testing/ci.md.
 //
-// Sources: the JUnit XML that Ant and Maven Surefire write; GitHub, "Workflow commands for GitHub Actions".
+// Sources: the JUnit XML that Ant and Maven Surefire write; GitHub, "Workflow commands for GitHub
+// Actions".
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ struct TestCase {
   std::string name{};
   std::string file{};  // The file that an annotation points to.
   Status status = Status::passed;
-  std::string type{};  // The violated rule.
+  std::string type{};     // The violated rule.
   std::string message{};  // A one-line message.
   std::string details{};
 };

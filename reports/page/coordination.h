@@ -16,7 +16,8 @@ namespace faultline::reports {
 struct Ownership {
   std::string partition{};
   std::string member{};
-  std::int32_t generation = -1;  // The generation or the member epoch of KIP-848, or -1 if it is unknown.
+  /// The generation or the member epoch of KIP-848, or -1 if it is unknown.
+  std::int32_t generation = -1;
   Time begin{};
   Time end{};
   bool offending = false;  // Whether the assignment is part of the witness.

@@ -1,7 +1,9 @@
-// Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs of replicas, plots.
+// Diagram: all that a report draws, as plain data: lanes, what happened on and between them, logs
+// of replicas, plots.
 //
-// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams (1978). Every part is optional:
-// a Kafka run, a user's own system and a recorded history fill in what they have, and the page shows what is there.
+// It holds no positions: they follow from time and lane, as in Lamport's space-time diagrams
+// (1978). Every part is optional: a Kafka run, a user's own system and a recorded history fill in
+// what they have, and the page shows what is there.
 #pragma once
 
 #include <cstdint>
@@ -25,13 +27,14 @@ struct Lane {
 
 /// The decoded content of a message.
 struct Content {
-  std::string kind{};                   // "Fetch"
+  std::string kind{};  // "Fetch"
   std::string gist{};  // A short addition to the arrow's label, such as "from 131".
   std::string text{};  // The full content, which is shown on hover.
   std::vector<std::string> subjects{};  // The partitions or keys that the message is about.
   bool routine = false;  // Routine messages, such as heartbeats and empty polls, are drawn faintly.
   bool error = false;
-  bool one_way = false;  // A one-way message is never a response, whichever end of the connection sends it.
+  /// A one-way message is never a response, whichever end of the connection sends it.
+  bool one_way = false;
 };
 
 struct Message {
@@ -52,7 +55,7 @@ struct Operation {
   std::vector<std::string> subjects{};
   bool writes = false;
   std::uint32_t records = 1;
-  bool offending = false;  // Whether the operation is part of the witness.
+  bool offending = false;   // Whether the operation is part of the witness.
   std::string gist{};       // A label that is shorter than `text`. If it is empty, `text` is used.
   bool unanswered = false;  // Whether this is a write that asks for no acknowledgement (acks=0).
   bool final_read = false;  // The operation rereads a whole log, and is not part of the workload.
@@ -102,7 +105,9 @@ struct Leadership {
 /// The timeline of the log that a finding is about. Both lists are sorted by time.
 struct LogTimeline {
   std::string name{};
-  bool quorum = false;  // Whether this is a quorum's log. If so, the epochs are Raft terms, the watermark is the commit index, and there is no ISR.
+  /// Whether this is a quorum's log. If so, the epochs are Raft terms, the watermark is the commit
+  /// index, and there is no ISR.
+  bool quorum = false;
   std::vector<ReplicaState> states{};
   std::vector<Leadership> leaders{};
   std::vector<std::int64_t> offsets{};  // The offsets that the finding is about.
@@ -126,7 +131,7 @@ struct Lifetime {
   std::string name;
   Time begin{};
   Time end{};
-  std::string text{};  // The object's history, which is shown on hover.
+  std::string text{};      // The object's history, which is shown on hover.
   bool offending = false;  // Whether the finding is about this object.
 };
 
@@ -151,8 +156,11 @@ struct Diagram {
   std::string subject{};  // The subject of the finding.
   std::vector<Lane> lanes{};
   std::vector<Message> messages{};
-  Duration message_reach = Duration::max();  // Messages were recorded only within this distance of an instant in `recorded_around`.
-  std::vector<Time> recorded_around{};  // The instants whose details were recorded, in ascending order. If the list is empty, the page chooses the instants.
+  /// Messages were recorded only within this distance of an instant in `recorded_around`.
+  Duration message_reach = Duration::max();
+  /// The instants whose details were recorded, in ascending order. If the list is empty, the page
+  /// chooses the instants.
+  std::vector<Time> recorded_around{};
   std::vector<Operation> operations{};
   std::vector<Mark> marks{};
   std::vector<checkers::FaultInterval> faults{};
@@ -163,8 +171,10 @@ struct Diagram {
   std::optional<ProgramOutput> program{};
   std::vector<checkers::CycleNode> cycle{};
   std::vector<Plot> plots{};
-  bool plots_waits = true;  // Whether the latency and unavailability plots may be relevant to the finding.
-  std::string subjects_title = "Subjects";  // The heading for the subjects of operations and messages, such as "Partitions" or "Keys".
+  /// Whether the latency and unavailability plots may be relevant to the finding.
+  bool plots_waits = true;
+  /// The heading for the subjects of operations and messages, such as "Partitions" or "Keys".
+  std::string subjects_title = "Subjects";
   std::string counted = "operations";  // The unit of Operation::records.
 };
 
@@ -174,7 +184,8 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
 
 /// Adds the operations to the diagram, with a lane for each client, and extends its time range to
 /// cover them. `witness` holds indices into `operations`.
-void set_operations(Diagram& diagram, std::vector<Operation> operations, std::span<const std::uint32_t> witness);
+void set_operations(Diagram& diagram, std::vector<Operation> operations,
+                    std::span<const std::uint32_t> witness);
 
 /// The offending operations as a chain, for a failure of which nothing else is known.
 std::vector<Cause> witness_chain(const Diagram& diagram);
@@ -194,7 +205,8 @@ Duration distance_to(std::span<const Time> instants, Time begin, Time end);
 
 /// Returns the lanes on which a fault is drawn. For a network cut such as "a, b <> c", these are
 /// the lanes of the smaller side.
-std::vector<std::string> affected_lanes(const Diagram& diagram, const checkers::FaultInterval& fault);
+std::vector<std::string> affected_lanes(const Diagram& diagram,
+                                        const checkers::FaultInterval& fault);
 
 /// Returns the message that carried the response to `operation`, or nullptr if the diagram has
 /// none.

@@ -23,7 +23,8 @@ constexpr std::size_t operation_budget = 500'000;
 constexpr std::size_t list_budget = 200'000;  // The budget of each other list.
 constexpr std::size_t max_text_bytes = 1500;
 constexpr std::size_t max_idle_lanes = 300;
-constexpr std::size_t batches_around = 40;  // This many batches are shown on each side of a finding's batch and of its marker.
+// This many batches are shown on each side of a finding's batch and of its marker.
+constexpr std::size_t batches_around = 40;
 
 double in_seconds(Duration time) { return std::chrono::duration<double>(time).count(); }
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
@@ -31,7 +32,8 @@ std::string embeddable(const Json& json) { return script_json(json_text(json)); 
 
 // Returns the nearest items that fit in `budget` bytes, in their original order. "reach" is the
 // distance up to which no item is missing.
-Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item, std::size_t budget) {
+Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item,
+             std::size_t budget) {
   std::vector<std::pair<Duration, std::size_t>> order;
   for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
   std::ranges::sort(order);
@@ -61,7 +63,9 @@ std::vector<Time> instants_to_detail(const Diagram& diagram, std::span<const Tim
 class DiagramWriter {
  public:
   DiagramWriter(const Diagram& diagram, std::span<const Cause> chain)
-      : diagram_(diagram), instants_(decisive_instants(diagram, chain)), detailed_(instants_to_detail(diagram, instants_)) {
+      : diagram_(diagram),
+        instants_(decisive_instants(diagram, chain)),
+        detailed_(instants_to_detail(diagram, instants_)) {
     for (const Operation& operation : diagram.operations) {
       if (operation.offending) responses_.insert(response_to(diagram, operation));
     }
@@ -79,7 +83,8 @@ class DiagramWriter {
     for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
 
     json["messages"] = list(diagram_.messages, message_budget);
-    json["messages"]["reach"] = std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
+    json["messages"]["reach"] =
+        std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
     json["operations"] = list(diagram_.operations, operation_budget);
     json["marks"] = list(diagram_.marks, list_budget);
     json["faults"] = list(diagram_.faults, list_budget);
@@ -123,16 +128,29 @@ class DiagramWriter {
     return json;
   }
 
-  Duration distance(const Message& it) const { return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent)); }
-  Duration distance(const Operation& it) const { return it.offending ? -1ns : distance_to(detailed_, it.begin, it.end); }
-  Duration distance(const checkers::FaultInterval& it) const { return distance_to(detailed_, it.begin, it.end); }
+  Duration distance(const Message& it) const {
+    return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent));
+  }
+  Duration distance(const Operation& it) const {
+    return it.offending ? -1ns : distance_to(detailed_, it.begin, it.end);
+  }
+  Duration distance(const checkers::FaultInterval& it) const {
+    return distance_to(detailed_, it.begin, it.end);
+  }
   Duration distance(const Leadership& it) const { return distance_to(detailed_, it.at, it.at); }
-  Duration distance(const Lifetime& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
-  Duration distance(const Ownership& it) const { return it.offending ? -1ns : distance_to(instants_, it.begin, it.end); }
-  Duration distance(const GroupOffset& it) const { return it.offending ? -1ns : distance_to(instants_, it.at, it.at); }
+  Duration distance(const Lifetime& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.begin, it.end);
+  }
+  Duration distance(const Ownership& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.begin, it.end);
+  }
+  Duration distance(const GroupOffset& it) const {
+    return it.offending ? -1ns : distance_to(instants_, it.at, it.at);
+  }
   Duration distance(const Snapshot& it) const { return distance_to(instants_, it.at, it.at); }
   Duration distance(const Mark& it) const {
-    const bool milestone = it.kind == Mark::Kind::phase || (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
+    const bool milestone = it.kind == Mark::Kind::phase ||
+                           (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
     return distance_to(detailed_, it.at, it.at) / (milestone ? 1000 : 1);
   }
 
@@ -181,14 +199,19 @@ class DiagramWriter {
             {"offending", it.offending}};
   }
   static Json of(const Leadership& it) {
-    return {{"at", in_seconds(it.at)}, {"leader", it.leader}, {"epoch", it.epoch}, {"replicas", it.replicas}, {"isr", it.isr}};
+    return {{"at", in_seconds(it.at)},
+            {"leader", it.leader},
+            {"epoch", it.epoch},
+            {"replicas", it.replicas},
+            {"isr", it.isr}};
   }
   static Json of(const Snapshot& it) {
     constexpr std::array roles{"down", "follower", "leader"};
     Json replicas = Json::array();
     for (const auto& [state, lost_from, lost_until] : it.replicas) {
       Json epochs = Json::array();
-      for (const ReplicaState::Epoch& epoch : state.epochs) epochs.push_back({{"epoch", epoch.epoch}, {"start", epoch.start}});
+      for (const ReplicaState::Epoch& epoch : state.epochs)
+        epochs.push_back({{"epoch", epoch.epoch}, {"start", epoch.start}});
       replicas.push_back({{"node", state.node},
                           {"role", roles.at(static_cast<std::size_t>(state.role))},
                           {"start", state.start},
@@ -202,13 +225,15 @@ class DiagramWriter {
     return {{"at", in_seconds(it.at)}, {"replicas", replicas}};
   }
   static Json of(const Ownership& it) {
-    return {{"partition", it.partition},     {"member", it.member},       {"generation", it.generation},
-            {"begin", in_seconds(it.begin)}, {"end", in_seconds(it.end)}, {"offending", it.offending}};
+    return {{"partition", it.partition},   {"member", it.member},
+            {"generation", it.generation}, {"begin", in_seconds(it.begin)},
+            {"end", in_seconds(it.end)},   {"offending", it.offending}};
   }
   static Json of(const GroupOffset& it) {
-    return {{"partition", it.partition},        {"member", it.member},   {"generation", it.generation},
-            {"at", in_seconds(it.at)},          {"offset", it.offset},   {"operation", it.operation},
-            {"outcome", to_string(it.outcome)}, {"fetched", it.fetched}, {"offending", it.offending}};
+    return {
+        {"partition", it.partition},        {"member", it.member},   {"generation", it.generation},
+        {"at", in_seconds(it.at)},          {"offset", it.offset},   {"operation", it.operation},
+        {"outcome", to_string(it.outcome)}, {"fetched", it.fetched}, {"offending", it.offending}};
   }
   static Json of(const LogBatch& it) {
     constexpr std::array kinds{"plain", "transactional", "commit", "abort"};
@@ -216,10 +241,13 @@ class DiagramWriter {
               {"first", it.first},
               {"last", it.last},
               {"kind", kinds.at(static_cast<std::size_t>(it.kind))},
-              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},  // A producer id is too large for a JavaScript number.
+              // A producer id is too large for a JavaScript number.
+              {"producer", it.producer < 0 ? "" : std::to_string(it.producer)},
               {"epoch", it.epoch}};
     if (it.removed) json["removed"] = in_seconds(*it.removed);
-    if (it.operation) json.update({{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
+    if (it.operation)
+      json.update(
+          {{"sender", it.sender}, {"operation", *it.operation}, {"told", to_string(it.told)}});
     return json;
   }
   // Returns the batches around the finding's offset and around its marker, and the leader's offsets
@@ -228,20 +256,27 @@ class DiagramWriter {
     Json json{{"partition", it.partition}, {"offset", it.offset}};
     json["batches"] = json["leader"] = json["reads"] = Json::array();
 
-    const auto found = std::ranges::find_if(it.batches, [&](const LogBatch& batch) { return batch.last >= it.offset; });
+    const auto found = std::ranges::find_if(
+        it.batches, [&](const LogBatch& batch) { return batch.last >= it.offset; });
     const auto focus = static_cast<std::size_t>(found - it.batches.begin());
-    const std::size_t its_marker = found == it.batches.end() ? focus : marker_of(it, focus).value_or(focus);
+    const std::size_t its_marker =
+        found == it.batches.end() ? focus : marker_of(it, focus).value_or(focus);
     for (std::size_t i = 0; i < it.batches.size(); ++i) {
-      const auto is_near = [&](std::size_t other) { return std::max(i, other) - std::min(i, other) <= batches_around; };
+      const auto is_near = [&](std::size_t other) {
+        return std::max(i, other) - std::min(i, other) <= batches_around;
+      };
       if (!is_near(focus) && !is_near(its_marker)) continue;
       json["batches"].push_back(of(it.batches[i]));
-      if (const std::optional<std::size_t> marker = marker_of(it, i)) json["batches"].back()["marker"] = of(it.batches[*marker]);
+      if (const std::optional<std::size_t> marker = marker_of(it, i))
+        json["batches"].back()["marker"] = of(it.batches[*marker]);
     }
 
     for (const Time at : instants_) {
       if (const LeaderOffsets* leader = leader_at(it, at)) {
-        json["leader"].push_back(
-            {{"at", in_seconds(at)}, {"stable", leader->last_stable}, {"watermark", leader->watermark}, {"end", leader->end}});
+        json["leader"].push_back({{"at", in_seconds(at)},
+                                  {"stable", leader->last_stable},
+                                  {"watermark", leader->watermark},
+                                  {"end", leader->end}});
       }
     }
     for (const OffendingRead& read : it.reads) json["reads"].push_back(of(read, json["batches"]));
@@ -264,7 +299,8 @@ class DiagramWriter {
               {"operations", Json::array()},
               {"dependency", it.dependency},
               {"because", shortened(it.because, max_text_bytes)}};
-    for (const std::string& operation : it.operations) json["operations"].push_back(shortened(operation, max_text_bytes));
+    for (const std::string& operation : it.operations)
+      json["operations"].push_back(shortened(operation, max_text_bytes));
     if (it.entered_at) json["enteredAt"] = *it.entered_at;
     if (it.left_at) json["leftAt"] = *it.left_at;
     return json;

@@ -12,8 +12,8 @@ std::string group_of(const checkers::Finding& finding) {
   return group == finding.also_about.end() ? std::string() : group->name;
 }
 
-GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
-                       std::string_view partition) {
+GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory& history,
+                             std::string_view group, std::string_view partition) {
   using checkers::OperationKind;
   if (group.empty()) return {};
 
@@ -30,7 +30,8 @@ GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory&
     const bool assigns = ok && done.kind == OperationKind::rebalance;
     const bool fetches = ok && done.kind == OperationKind::offset_fetch;
     if (assigns || (ok && done.kind == OperationKind::subscribe)) {
-      for (const std::size_t position : std::exchange(held[done.process], {})) timeline.owners[position].end = drawn.end;
+      for (const std::size_t position : std::exchange(held[done.process], {}))
+        timeline.owners[position].end = drawn.end;
     }
 
     for (const checkers::LogRecord& record : history.records_of(done)) {
@@ -38,15 +39,18 @@ GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory&
       const bool offending = drawn.offending && (partition.empty() || partition == name);
       if (assigns) {
         held[done.process].push_back(timeline.owners.size());
-        timeline.owners.push_back({name, drawn.lane, details.generation, drawn.end, diagram.end, offending});
+        timeline.owners.push_back(
+            {name, drawn.lane, details.generation, drawn.end, diagram.end, offending});
       } else if (fetches || done.kind == OperationKind::commit) {
-        timeline.offsets.push_back(
-            {name, drawn.lane, details.generation, drawn.end, record.offset, index, done.outcome, fetches, offending});
+        timeline.offsets.push_back({name, drawn.lane, details.generation, drawn.end, record.offset,
+                                    index, done.outcome, fetches, offending});
       }
     }
   }
 
-  std::ranges::sort(timeline.offsets, {}, [](const GroupOffset& it) { return std::tie(it.at, it.operation, it.partition); });
+  std::ranges::sort(timeline.offsets, {}, [](const GroupOffset& it) {
+    return std::tie(it.at, it.operation, it.partition);
+  });
   return timeline;
 }
 

@@ -18,7 +18,7 @@ std::string group_of(const checkers::Finding& finding);
 /// rebalance or subscription. The timeline highlights `partition` or, if that is empty, all
 /// partitions of the offending operations.
 /// Requires: the operations of `diagram` are those of `history`.
-GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory& history, std::string_view group,
-                       std::string_view partition);
+GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory& history,
+                             std::string_view group, std::string_view partition);
 
 }  // namespace faultline::reports

@@ -25,8 +25,9 @@ std::string shortened(std::string_view text, std::size_t bytes);
 
 using Slots = std::map<std::string_view, std::string>;
 
-/// `pattern` with each {{name}} replaced by its slot, which is markup already. What lies between {{#name}} and {{/name}} is left
-/// out if that slot is empty. Requires: there is a slot for each name.
+/// `pattern` with each {{name}} replaced by its slot, which is markup already. What lies between
+/// {{#name}} and {{/name}} is left out if that slot is empty. Requires: there is a slot for each
+/// name.
 std::string fill_slots(std::string_view pattern, const Slots& slots);
 
 }  // namespace faultline::reports

@@ -1,4 +1,5 @@
-// Overview: what index.html says about one campaign or hunt, above the reports of its failures. Guide: docs/testing/reports.md.
+// Overview: what index.html says about one campaign or hunt, above the reports of its failures.
+// Guide: docs/testing/reports.md.
 #pragma once
 
 #include <cstdint>
@@ -16,21 +17,24 @@ namespace faultline::reports {
 
 /// The failures of a hunt that are assumed to have the same cause.
 struct FailureGroup {
-  std::string folder{};  // The folder of the representative report.
+  std::string folder{};              // The folder of the representative report.
   std::set<std::string> symptoms{};  // The rules that any failure in the group violated.
   /// counts the failures by the first rule that each broke
   std::map<std::string, std::uint64_t> failures{};
 };
 
 struct Overview {
-  std::string name{};  // The scenario's name, or "hunt".
+  std::string name{};      // The scenario's name, or "hunt".
   std::string verdict{};   // "valid", "safety violated, as expected"
   std::string headline{};  // "20 of 20 seeds"
   bool failed = false;
-  bool warns = false;  // This is true if the campaign did not fail, but lost records, showed an expected failure, or was interrupted.
+  /// This is true if the campaign did not fail, but lost records, showed an expected failure, or
+  /// was interrupted.
+  bool warns = false;
   Facts conditions{};  // The conditions that the runs tested.
-  Facts facts{};  // Other facts about what the runs covered.
-  /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose runs need more than a seed.
+  Facts facts{};       // Other facts about what the runs covered.
+  /// This command repeats a run, and has the word SEED for its seed. It is empty for a hunt, whose
+  /// runs need more than a seed.
   std::string command{};
   /// The system's own rules. A rule that is in no RuleSet is listed as not counted.
   std::vector<std::string> own_rules{};

@@ -28,6 +28,7 @@ struct IndexEntry {
 };
 
 /// The page of a folder: the campaigns or the hunt that have filled it, and its reports.
-std::string index_html(std::string_view title, std::span<const IndexEntry> entries, std::span<const Overview> overviews);
+std::string index_html(std::string_view title, std::span<const IndexEntry> entries,
+                       std::span<const Overview> overviews);
 
 }  // namespace faultline::reports

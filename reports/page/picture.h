@@ -1,8 +1,8 @@
 // Draws the timeline of a failure as a picture that needs no script, for mail previews, tickets and
 // slides.
 //
-// Time runs down, with a row for each link of the chain, each offending operation and the milestones between them. Every row has
-// its sentence beside it, so no label can hide another.
+// Time runs down, with a row for each link of the chain, each offending operation and the
+// milestones between them. Every row has its sentence beside it, so no label can hide another.
 #pragma once
 
 #include <span>

@@ -22,14 +22,17 @@ class Steps {
       const Time begin = diagram.begin + width * i;
       // The effects of a fault follow it, so the step after an instant is divided too.
       const bool is_detailed = distance_to(detailed, begin - width, begin + width) == Duration{};
-      const std::int64_t parts = is_detailed ? std::clamp<std::int64_t>(width / shortest_part, 1, max_parts) : 1;
-      for (std::int64_t part = 0; part < parts; ++part) edges_.push_back(begin + width / parts * part);
+      const std::int64_t parts =
+          is_detailed ? std::clamp<std::int64_t>(width / shortest_part, 1, max_parts) : 1;
+      for (std::int64_t part = 0; part < parts; ++part)
+        edges_.push_back(begin + width / parts * part);
     }
     edges_.push_back(diagram.begin + width * plot_steps);
   }
 
   std::size_t of(Time at) const {
-    return static_cast<std::size_t>(std::upper_bound(edges_.begin() + 1, edges_.end() - 1, at) - edges_.begin() - 1);
+    return static_cast<std::size_t>(std::upper_bound(edges_.begin() + 1, edges_.end() - 1, at) -
+                                    edges_.begin() - 1);
   }
   Time end(std::size_t step) const { return edges_[step + 1]; }
   /// Adds `count` things that happened at `at` to a series that counts them per second.
@@ -38,17 +41,20 @@ class Steps {
     plot.rows[step].values[series] += count * 1000.0 / in_ms(end(step) - edges_[step]);
   }
   Plot filled(Plot plot, double value) const {
-    for (std::size_t i = 0; i + 1 < edges_.size(); ++i) plot.rows.push_back({edges_[i], std::vector(plot.series.size(), value)});
+    for (std::size_t i = 0; i + 1 < edges_.size(); ++i)
+      plot.rows.push_back({edges_[i], std::vector(plot.series.size(), value)});
     return plot;
   }
 
  private:
-  std::vector<Time> edges_;  // The step boundaries, in ascending order. There is one more boundary than there are steps.
+  // The step boundaries, in ascending order. There is one more boundary than there are steps.
+  std::vector<Time> edges_;
 };
 
 Plot throughput(const Diagram& diagram, const Steps& steps) {
   std::vector<std::string> series{"written", "read"};
-  if (std::ranges::any_of(diagram.operations, &Operation::unanswered)) series.emplace_back("sent with acks=0");
+  if (std::ranges::any_of(diagram.operations, &Operation::unanswered))
+    series.emplace_back("sent with acks=0");
   Plot plot = steps.filled({"Throughput", diagram.counted + " a second", std::move(series)}, 0);
   for (const Operation& operation : diagram.operations) {
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
@@ -74,7 +80,8 @@ Plot latency(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
-// A wait begins with a write and ends with the next acknowledgement of any write to the same subject.
+// A wait begins with a write and ends with the next acknowledgement of any write to the same
+// subject.
 void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation*>& writes) {
   std::vector<Time> ends;
   Time last = Time::min();
@@ -88,13 +95,16 @@ void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation
     const Time until = *std::ranges::lower_bound(ends, std::min(write->begin, last));
     for (std::size_t step = steps.of(write->begin); step <= steps.of(until); ++step) {
       Plot::Row& row = plot.rows[step];
-      row.values[0] = std::max(row.values[0], in_ms(std::min(until, steps.end(step)) - write->begin));
+      row.values[0] =
+          std::max(row.values[0], in_ms(std::min(until, steps.end(step)) - write->begin));
     }
   }
 }
 
 Plot unavailability(const Diagram& diagram, const Steps& steps) {
-  Plot plot = steps.filled({"Unavailability", "ms that writers have gone without an acknowledgement", {"longest wait"}}, 0);
+  Plot plot = steps.filled(
+      {"Unavailability", "ms that writers have gone without an acknowledgement", {"longest wait"}},
+      0);
   std::map<std::string_view, std::vector<const Operation*>> writes;
   for (const Operation& operation : diagram.operations) {
     if (!operation.writes || operation.unanswered) continue;
@@ -116,13 +126,15 @@ Plot traffic(const Diagram& diagram, const Steps& steps) {
 
 // Plots the largest distance in each step, so that a short transaction is not missed.
 Plot unstable_records(const TransactionTimeline& timeline, const Steps& steps) {
-  Plot plot = steps.filled({"Last stable offset of " + timeline.partition,
-                            "offsets behind the high watermark, which read_committed consumers have to wait for",
-                            {"held back"}},
-                           0);
+  Plot plot = steps.filled(
+      {"Last stable offset of " + timeline.partition,
+       "offsets behind the high watermark, which read_committed consumers have to wait for",
+       {"held back"}},
+      0);
   for (std::size_t i = 0; i < timeline.leader.size(); ++i) {
     const LeaderOffsets& offsets = timeline.leader[i];
-    const std::size_t last = steps.of(i + 1 < timeline.leader.size() ? timeline.leader[i + 1].at : Time::max());
+    const std::size_t last =
+        steps.of(i + 1 < timeline.leader.size() ? timeline.leader[i + 1].at : Time::max());
     for (std::size_t step = steps.of(offsets.at); step <= last; ++step) {
       double& value = plot.rows[step].values[0];
       value = std::max(value, static_cast<double>(offsets.watermark - offsets.last_stable));
@@ -137,13 +149,16 @@ std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> det
   if (!diagram.has_clock) return {};
   const Steps steps(diagram, detailed);
   std::vector<Plot> plots;
-  if (!diagram.transactions.partition.empty()) plots.push_back(unstable_records(diagram.transactions, steps));
+  if (!diagram.transactions.partition.empty())
+    plots.push_back(unstable_records(diagram.transactions, steps));
   if (diagram.operations.empty()) {
-    if (!diagram.messages.empty() && diagram.message_reach == Duration::max()) plots.push_back(traffic(diagram, steps));
+    if (!diagram.messages.empty() && diagram.message_reach == Duration::max())
+      plots.push_back(traffic(diagram, steps));
     return plots;
   }
   plots.push_back(throughput(diagram, steps));
-  if (diagram.plots_waits) plots.insert(plots.end(), {latency(diagram, steps), unavailability(diagram, steps)});
+  if (diagram.plots_waits)
+    plots.insert(plots.end(), {latency(diagram, steps), unavailability(diagram, steps)});
   return plots;
 }
 

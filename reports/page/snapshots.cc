@@ -18,7 +18,8 @@ std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> i
   for (const ReplicaState& state : log.states) {
     const std::int64_t before = std::exchange(ends[state.node], state.end);
     if (before > state.end) losses.push_back(state.at);
-    if (!log.offsets.empty() && state.end <= log.offsets.front() && log.offsets.front() < before) named.push_back(state.at);
+    if (!log.offsets.empty() && state.end <= log.offsets.front() && log.offsets.front() < before)
+      named.push_back(state.at);
   }
   if (!named.empty()) losses = std::move(named);
   std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
@@ -45,7 +46,8 @@ std::vector<Snapshot> snapshots_of(const LogTimeline& log, std::span<const Time>
   std::map<std::string, Snapshot::Replica> replicas;
   auto next = log.states.begin();
   for (const Time at : times) {
-    for (; next != log.states.end() && next->at <= at; ++next) advance_to(replicas[next->node], *next);
+    for (; next != log.states.end() && next->at <= at; ++next)
+      advance_to(replicas[next->node], *next);
     if (replicas.empty()) continue;
     snapshots.push_back({.at = at});
     for (auto& [node, replica] : replicas) {

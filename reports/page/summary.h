@@ -23,16 +23,16 @@ namespace faultline::reports {
 using Facts = std::vector<std::pair<std::string, std::string>>;
 
 struct Summary {
-  std::string name{};  // The scenario's name, or the file name of a history.
+  std::string name{};     // The scenario's name, or the file name of a history.
   std::string verdict{};  // "valid", "safety violated", "crashed"
   // These fields describe the failure.
-  std::string anomaly{};  // The name of the violated rule, or an empty string if there is none.
+  std::string anomaly{};   // The name of the violated rule, or an empty string if there is none.
   std::string headline{};  // The failure in a few words.
   std::string sentence{};  // The exact description of the failure.
   std::string promise{};
   std::string source{};
   Explanation explanation{};
-  std::string details{};  // All findings in prose.
+  std::string details{};        // All findings in prose.
   std::string findings = "[]";  // A JSON array of findings, as reports/finding.h formats them.
   checkers::Impact impact{};
   /// the impact in the original run, before shrinking
@@ -47,18 +47,20 @@ struct Summary {
   std::vector<std::string> settings{};
   std::vector<std::string> mistakes{};  // The planted bugs.
   std::string origin{};                 // "Shrunk from 12 faults to 3."
-  std::vector<std::string> needs{};  // The parts of a shrunk scenario.
+  std::vector<std::string> needs{};     // The parts of a shrunk scenario.
   std::string command{};
   Facts service{};  // The quality of service that the clients experienced.
   Facts covered{};
 };
 
 /// Makes `finding` the subject of the summary. `history` is as in finding_text().
-void set_finding(Summary& summary, const checkers::Finding& finding, const checkers::LogHistory* history);
+void set_finding(Summary& summary, const checkers::Finding& finding,
+                 const checkers::LogHistory* history);
 
 /// Puts the impact, if any, into the headline. Call it last, because a loss takes priority over
 /// every broken rule.
-void set_impact(Summary& summary, const checkers::Impact& impact, const std::optional<checkers::Impact>& as_found = {});
+void set_impact(Summary& summary, const checkers::Impact& impact,
+                const std::optional<checkers::Impact>& as_found = {});
 
 /// Parses lines in which two or more spaces separate a name from its value, as in vacuity_text().
 Facts facts_in(std::string_view text);

@@ -12,7 +12,9 @@ namespace {
 
 bool is_rule_of_transactions(std::string_view rule) {
   using namespace checkers::anomaly;
-  return std::ranges::count(std::array{hanging_transaction, transaction_overdue, read_beyond_lso, torn_transaction}, rule) > 0;
+  return std::ranges::count(std::array{hanging_transaction, transaction_overdue, read_beyond_lso,
+                                       torn_transaction},
+                            rule) > 0;
 }
 
 void add_senders(TransactionTimeline& timeline, const checkers::LogHistory& history) {
@@ -37,32 +39,43 @@ void add_senders(TransactionTimeline& timeline, const checkers::LogHistory& hist
   }
 }
 
-void add_reads(TransactionTimeline& timeline, const checkers::LogHistory& history, const checkers::Finding& finding) {
+void add_reads(TransactionTimeline& timeline, const checkers::LogHistory& history,
+               const checkers::Finding& finding) {
   for (const std::uint32_t index : finding.witness) {
     const checkers::LogOperation& done = history.operations[index];
     std::vector<std::int64_t> offsets;
     for (const checkers::LogRecord& record : history.polled_by(done)) {
-      if (history.partition_name(record.partition) == timeline.partition) offsets.push_back(record.offset);
+      if (history.partition_name(record.partition) == timeline.partition)
+        offsets.push_back(record.offset);
     }
     std::ranges::sort(offsets);
-    if (!offsets.empty()) timeline.reads.push_back({end_of(done), history.names.process(done.process), std::move(offsets)});
+    if (!offsets.empty())
+      timeline.reads.push_back(
+          {end_of(done), history.names.process(done.process), std::move(offsets)});
   }
 }
 
 }  // namespace
 
-TransactionTimeline transaction_timeline(TransactionTimeline observed, const checkers::LogHistory& history,
-                                   const checkers::Finding& finding, Time at) {
+TransactionTimeline transaction_timeline(TransactionTimeline observed,
+                                         const checkers::LogHistory& history,
+                                         const checkers::Finding& finding, Time at) {
   const LeaderOffsets* leader = leader_at(observed, at);
   if (leader == nullptr || finding.anomaly.empty()) return {};
-  const std::int64_t record = finding.subject.name == observed.partition ? record_of(finding, history) : checkers::no_offset;
-  const auto is_transactional = [](const LogBatch& batch) { return batch.kind != LogBatch::Kind::plain; };
+  const std::int64_t record = finding.subject.name == observed.partition
+                                  ? record_of(finding, history)
+                                  : checkers::no_offset;
+  const auto is_transactional = [](const LogBatch& batch) {
+    return batch.kind != LogBatch::Kind::plain;
+  };
   const auto has_record = [&](const LogBatch& batch) {
     return is_transactional(batch) && batch.first <= record && record <= batch.last;
   };
-  const bool by_rule = is_rule_of_transactions(finding.anomaly) && std::ranges::any_of(observed.batches, is_transactional);
+  const bool by_rule = is_rule_of_transactions(finding.anomaly) &&
+                       std::ranges::any_of(observed.batches, is_transactional);
   if (!by_rule && std::ranges::none_of(observed.batches, has_record)) return {};
-  if (record == checkers::no_offset && leader->last_stable == leader->end) return {};  // No transaction is open in this partition.
+  // No transaction is open in this partition.
+  if (record == checkers::no_offset && leader->last_stable == leader->end) return {};
   observed.offset = record == checkers::no_offset ? leader->last_stable : record;
   add_senders(observed, history);
   add_reads(observed, history, finding);
@@ -75,8 +88,10 @@ std::optional<std::size_t> marker_of(const TransactionTimeline& timeline, std::s
   for (std::size_t later = index + 1; later < timeline.batches.size(); ++later) {
     const LogBatch& marker = timeline.batches[later];
     if (batch.removed && marker.appended >= *batch.removed) break;
-    const bool is_marker = marker.kind == LogBatch::Kind::commit_marker || marker.kind == LogBatch::Kind::abort_marker;
-    if (is_marker && marker.producer == batch.producer && marker.removed == batch.removed) return later;
+    const bool is_marker =
+        marker.kind == LogBatch::Kind::commit_marker || marker.kind == LogBatch::Kind::abort_marker;
+    if (is_marker && marker.producer == batch.producer && marker.removed == batch.removed)
+      return later;
   }
   return std::nullopt;
 }

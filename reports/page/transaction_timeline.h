@@ -15,8 +15,9 @@ namespace faultline::reports {
 /// of the finding. If the finding names no record, its offset is the last stable offset at that
 /// time.
 /// Returns: an empty timeline if the finding is not about a transaction in that partition.
-TransactionTimeline transaction_timeline(TransactionTimeline observed, const checkers::LogHistory& history,
-                                   const checkers::Finding& finding, Time at);
+TransactionTimeline transaction_timeline(TransactionTimeline observed,
+                                         const checkers::LogHistory& history,
+                                         const checkers::Finding& finding, Time at);
 
 /// Returns the index of the marker that ended the transaction of the batch at index `index`, or
 /// nothing if there is no such marker.

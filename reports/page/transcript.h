@@ -1,5 +1,6 @@
-// The parts of a page about an unmodified program: its requests beside its printed lines, and the records that it has not
-// written. Both are rows of a table in plain HTML, and are empty for any other run.
+// The parts of a page about an unmodified program: its requests beside its printed lines, and the
+// records that it has not written. Both are rows of a table in plain HTML, and are empty for any
+// other run.
 #pragma once
 
 #include <span>
@@ -9,7 +10,8 @@
 
 namespace faultline::reports {
 
-/// The requests and lines that are nearest in time to the links of the chain, with the faults of the chain between them.
+/// The requests and lines that are nearest in time to the links of the chain, with the faults of
+/// the chain between them.
 std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain);
 
 std::string missing_records_html(const Diagram& diagram);

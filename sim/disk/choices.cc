@@ -14,7 +14,8 @@ RandomChoices::RandomChoices(RandomStream& random) : random_(random) {
   // page would be whole again.
   moods_[static_cast<std::size_t>(Kind::torn_versions)] = Mood::mixed;
   moods_[static_cast<std::size_t>(Kind::sector)] = Mood::mixed;
-  if (moods_[static_cast<std::size_t>(Kind::tear)] == Mood::newest) moods_[static_cast<std::size_t>(Kind::tear)] = Mood::mixed;
+  if (moods_[static_cast<std::size_t>(Kind::tear)] == Mood::newest)
+    moods_[static_cast<std::size_t>(Kind::tear)] = Mood::mixed;
 }
 
 std::uint64_t RandomChoices::choose(Kind kind, std::uint64_t count) {

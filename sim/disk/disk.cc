@@ -22,7 +22,9 @@ bool is_valid(std::string_view path) {
   }
 }
 
-Error invalid(std::string_view path) { return Error(Errc::invalid_argument, "path '" + std::string(path) + "'"); }
+Error invalid(std::string_view path) {
+  return Error(Errc::invalid_argument, "path '" + std::string(path) + "'");
+}
 
 }  // namespace
 
@@ -44,11 +46,13 @@ SimDisk::Random::Random(const RandomSource& source)
       power_loss(source.stream("power_loss")),
       rot(source.stream("rot")) {}
 
-SimDisk::SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options, const DamageFilter& may_damage)
+SimDisk::SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options,
+                 const DamageFilter& may_damage)
     : kernel_(kernel),
       host_(host),
       may_damage_(may_damage),
-      longest_fault_free_(std::max({options.read_time.max, options.write_time.max, options.sync_time.max, options.metadata_time.max})),
+      longest_fault_free_(std::max({options.read_time.max, options.write_time.max,
+                                    options.sync_time.max, options.metadata_time.max})),
       options_(options),
       random_(kernel.random.child("disk").child(host.node_name)),
       names_(std::make_unique<Names>(*used_)) {}
@@ -81,7 +85,8 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
   Time starts = std::max(kernel_.now, stalled_until_);
   if (options_.bytes_per_second > 0) {
     __extension__ using Wide = unsigned __int128;
-    const auto busy = static_cast<std::int64_t>(static_cast<Wide>(bytes) * 1'000'000'000u / options_.bytes_per_second);
+    const auto busy = static_cast<std::int64_t>(static_cast<Wide>(bytes) * 1'000'000'000u /
+                                                options_.bytes_per_second);
     starts = std::max(starts, free_at_) + Duration(busy);
     free_at_ = starts;
   }
@@ -138,10 +143,12 @@ void SimDisk::on_done(std::uint32_t slot) {
 Result<std::unique_ptr<File>> SimDisk::open(std::string_view path, OpenMode mode, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
-  const std::uint32_t slot = submit({.kind = Kind::open, .mode = mode, .path = std::string(path)}, options_.metadata_time, 0);
+  const std::uint32_t slot = submit({.kind = Kind::open, .mode = mode, .path = std::string(path)},
+                                    options_.metadata_time, 0);
   Result<> done = await(slot, deadline);
   if (!done) return done.error();
-  std::unique_ptr<File> file = std::make_unique<SimFile>(*this, operations_[slot].inode, mode != OpenMode::read);
+  std::unique_ptr<File> file =
+      std::make_unique<SimFile>(*this, operations_[slot].inode, mode != OpenMode::read);
   release(slot);
   return file;
 }
@@ -150,13 +157,15 @@ Result<> SimDisk::rename(std::string_view from, std::string_view to, Time deadli
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(from)) return invalid(from);
   if (!is_valid(to)) return invalid(to);
-  return run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)}, options_.metadata_time, deadline);
+  return run({.kind = Kind::rename, .path = std::string(from), .other_path = std::string(to)},
+             options_.metadata_time, deadline);
 }
 
 Result<> SimDisk::link(std::string_view from, std::string_view to, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(from) || !is_valid(to)) return invalid(is_valid(from) ? to : from);
-  return run({.kind = Kind::link, .path = std::string(from), .other_path = std::string(to)}, options_.metadata_time, deadline);
+  return run({.kind = Kind::link, .path = std::string(from), .other_path = std::string(to)},
+             options_.metadata_time, deadline);
 }
 
 Result<> SimDisk::remove(std::string_view path, Time deadline) {
@@ -168,19 +177,22 @@ Result<> SimDisk::remove(std::string_view path, Time deadline) {
 Result<> SimDisk::create_directory(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
-  return run({.kind = Kind::create_directory, .path = std::string(path)}, options_.metadata_time, deadline);
+  return run({.kind = Kind::create_directory, .path = std::string(path)}, options_.metadata_time,
+             deadline);
 }
 
 Result<> SimDisk::remove_directory(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
-  return run({.kind = Kind::remove_directory, .path = std::string(path)}, options_.metadata_time, deadline);
+  return run({.kind = Kind::remove_directory, .path = std::string(path)}, options_.metadata_time,
+             deadline);
 }
 
 Result<std::vector<DirectoryEntry>> SimDisk::list(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!path.empty() && !is_valid(path)) return invalid(path);
-  const std::uint32_t slot = submit({.kind = Kind::list, .path = std::string(path)}, options_.metadata_time, 0);
+  const std::uint32_t slot =
+      submit({.kind = Kind::list, .path = std::string(path)}, options_.metadata_time, 0);
   Result<> done = await(slot, deadline);
   if (!done) return done.error();
   std::vector<DirectoryEntry> entries = std::move(operations_[slot].entries);
@@ -191,13 +203,15 @@ Result<std::vector<DirectoryEntry>> SimDisk::list(std::string_view path, Time de
 Result<> SimDisk::sync_dir(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!path.empty() && !is_valid(path)) return invalid(path);
-  return run({.kind = Kind::sync_dir, .path = std::string(path), .version = names_->version()}, options_.sync_time, deadline);
+  return run({.kind = Kind::sync_dir, .path = std::string(path), .version = names_->version()},
+             options_.sync_time, deadline);
 }
 
 Result<DiskSpace> SimDisk::space(Time /*deadline*/) {
   if (refused()) return Error(Errc::cancelled);
-  return DiskSpace{.total_bytes = options_.capacity_bytes == 0 ? UINT64_MAX : options_.capacity_bytes,
-                   .free_bytes = free_bytes()};
+  return DiskSpace{
+      .total_bytes = options_.capacity_bytes == 0 ? UINT64_MAX : options_.capacity_bytes,
+      .free_bytes = free_bytes()};
 }
 
 Result<std::unique_ptr<DirectoryLock>> SimDisk::lock() {
@@ -245,22 +259,24 @@ void SimDisk::power_lost(Choices& choices) {
   for (Operation& operation : operations_) {
     if (!operation.in_use || operation.done) continue;
     // An operation on the page cache either has just happened or never happens.
-    const bool harmless = operation.kind == Kind::write || operation.kind == Kind::truncate || operation.kind == Kind::rename;
+    const bool harmless = operation.kind == Kind::write || operation.kind == Kind::truncate ||
+                          operation.kind == Kind::rename;
     if (!operation.dead && harmless) perform(operation);
     operation.dead = true;
   }
 
   PageCache::Loss total;
-  const std::size_t lost_names = names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
-    const PageCache::Loss loss = inode.cache.power_loss(choices, options_.has_journal);
-    inode.dirty_since = no_deadline;
-    inode.failed_syncs = 0;
-    inode.overcommitted = false;
-    kernel_.record(host_.id, TraceKind::power_loss, inode.id, loss.pages);
-    total.pages += loss.pages;
-    total.torn += loss.torn;
-    if (loss.length) kernel_.faults.count(FaultKind::lost_length);
-  });
+  const std::size_t lost_names =
+      names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
+        const PageCache::Loss loss = inode.cache.power_loss(choices, options_.has_journal);
+        inode.dirty_since = no_deadline;
+        inode.failed_syncs = 0;
+        inode.overcommitted = false;
+        kernel_.record(host_.id, TraceKind::power_loss, inode.id, loss.pages);
+        total.pages += loss.pages;
+        total.torn += loss.torn;
+        if (loss.length) kernel_.faults.count(FaultKind::lost_length);
+      });
 
   for (std::size_t i = 0; i < lost_names; ++i) kernel_.faults.count(FaultKind::lost_name);
   for (std::size_t i = 0; i < total.pages; ++i) kernel_.faults.count(FaultKind::lost_page);
@@ -291,16 +307,20 @@ void SimDisk::wipe() {
 
 bool SimDisk::rot(std::string_view path) {
   std::vector<std::shared_ptr<Inode>> files = names_->files();
-  std::erase_if(files, [&](const auto& file) { return file->path.find(path) == std::string::npos || file->cache.size() == 0; });
+  std::erase_if(files, [&](const auto& file) {
+    return file->path.find(path) == std::string::npos || file->cache.size() == 0;
+  });
   if (files.empty()) return false;
   Inode& inode = *files[random_.rot.below(files.size())];
   catch_up(inode);
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
   const auto page = static_cast<std::uint32_t>(offset / page_bytes);
   const auto bit = static_cast<unsigned>(random_.rot.below(8));
-  if (!inode.cache.is_clean(page) || !damage_allowed(inode, FaultKind::bit_rot) || !inode.cache.flip_bit(offset, bit))
+  if (!inode.cache.is_clean(page) || !damage_allowed(inode, FaultKind::bit_rot) ||
+      !inode.cache.flip_bit(offset, bit))
     return false;
-  kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now, inode.path + " at byte " + std::to_string(offset));
+  kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now,
+                inode.path + " at byte " + std::to_string(offset));
   return true;
 }
 

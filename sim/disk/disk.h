@@ -1,8 +1,9 @@
-// SimDisk: a node's disk. Operations take time, and can fail, stall, lie, and outlive their callers.
+// SimDisk: a node's disk. Operations take time, and can fail, stall, lie, and outlive their
+// callers.
 //
-// An operation takes effect when its time is up, not when it is submitted. If a caller times out, is cancelled or is killed, the
-// kernel still has the operation, and it may happen later. What the operations do is in page_cache.h (content) and names.h
-// (names).
+// An operation takes effect when its time is up, not when it is submitted. If a caller times out,
+// is cancelled or is killed, the kernel still has the operation, and it may happen later. What the
+// operations do is in page_cache.h (content) and names.h (names).
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@
 #include "runtime/disk.h"
 #include "runtime/fiber.h"
 #include "sim/disk/disk_image.h"
-#include "sim/kernel.h"
 #include "sim/disk/names.h"
+#include "sim/kernel.h"
 
 namespace faultline::sim {
 
@@ -27,7 +28,8 @@ using DamageFilter = std::function<bool(NodeId node, std::string_view path, Faul
 
 class SimDisk final : public Disk {
  public:
-  SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options, const DamageFilter& may_damage);
+  SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options,
+          const DamageFilter& may_damage);
 
   // --- for the node ---
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;
@@ -51,7 +53,8 @@ class SimDisk final : public Disk {
   }
   /// The next sync of a file whose path contains `path` fails.
   void fail_next_sync(std::string path) { failing_sync_ = std::move(path); }
-  /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from then on.
+  /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from
+  /// then on.
   void fail_next_sync_dir(std::string path) { failing_sync_dir_ = std::move(path); }
   /// When the disk becomes writable again, its journal also recovers, so name changes can become
   /// durable again.
@@ -121,8 +124,9 @@ class SimDisk final : public Disk {
 
   struct Random {
     explicit Random(const RandomSource& source);
-    RandomStream time, stall, read_error, write_error, sync_error, sync_dir_error, metadata_error, lying_sync, lost_write,
-        misdirected_write, latent_error, no_space, kill, eviction, power_loss, rot;
+    RandomStream time, stall, read_error, write_error, sync_error, sync_dir_error, metadata_error,
+        lying_sync, lost_write, misdirected_write, latent_error, no_space, kill, eviction,
+        power_loss, rot;
   };
 
   bool refused() const;
@@ -150,7 +154,9 @@ class SimDisk final : public Disk {
   void catch_up_all();
 
   void fail(Operation& operation, Errc code, FaultKind kind, std::string_view detail);
-  bool fails(Ratio ratio, RandomStream& random) { return ratio.numerator != 0 && random.chance(ratio); }
+  bool fails(Ratio ratio, RandomStream& random) {
+    return ratio.numerator != 0 && random.chance(ratio);
+  }
   std::uint64_t free_bytes() const;
   bool damage_allowed(const Inode& inode, FaultKind kind) const;
   void interrupt(Operation& operation);
@@ -171,13 +177,16 @@ class SimDisk final : public Disk {
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;
   Time stalled_until_{};
-  Time free_at_{};  // The time at which the device becomes idle. It is used only if the bandwidth is limited.
+  /// The time at which the device becomes idle. It is used only if the bandwidth is limited.
+  Time free_at_{};
   std::uint32_t slowness_ = 1;
   std::string failing_sync_ = nothing;
   std::string failing_sync_dir_ = nothing;
   std::string failing_write_ = nothing;
   bool read_only_ = false;
-  bool names_stuck_ = false;  // Whether a name change has failed. If so, no name change becomes durable until a power cut or set_read_only(false).
+  /// Whether a name change has failed. If so, no name change becomes durable until a power cut or
+  /// set_read_only(false).
+  bool names_stuck_ = false;
   bool locked_ = false;
   std::uint64_t lock_serial_ = 0;
 

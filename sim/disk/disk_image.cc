@@ -12,14 +12,16 @@ void add_entries(const Inode& directory, const std::string& prefix, DiskImage& i
       add_entries(*inode, prefix + name + "/", image);
     } else {
       // The cache may change its pages in place.
-      image.entries.push_back({prefix + name, Slice::copy_of(inode->cache.read(0, inode->cache.size()).bytes())});
+      image.entries.push_back(
+          {prefix + name, Slice::copy_of(inode->cache.read(0, inode->cache.size()).bytes())});
     }
   }
 }
 
 void write_durably(PageCache& cache, const Slice& content) {
   cache.write(0, std::span(&content, 1), content.size());
-  for (const std::uint32_t page : cache.dirty_pages(cache.version())) cache.settle_page(page, cache.version());
+  for (const std::uint32_t page : cache.dirty_pages(cache.version()))
+    cache.settle_page(page, cache.version());
   cache.settle_size(cache.version());
   cache.sweep();
 }

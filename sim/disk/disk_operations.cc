@@ -10,7 +10,8 @@ namespace faultline::sim {
 
 void SimDisk::fail(Operation& operation, Errc code, FaultKind kind, std::string_view detail) {
   operation.error = Error(code, std::string(detail), true);
-  kernel_.record(host_.id, TraceKind::disk_failed, operation.inode == nullptr ? 0 : operation.inode->id,
+  kernel_.record(host_.id, TraceKind::disk_failed,
+                 operation.inode == nullptr ? 0 : operation.inode->id,
                  static_cast<std::uint64_t>(code));
   kernel_.fault(kind, host_.id, no_node, kernel_.now, std::string(detail));
 }
@@ -19,11 +20,13 @@ void SimDisk::fail(Operation& operation, Errc code, FaultKind kind, std::string_
 void SimDisk::names_fail(Operation& operation, FaultKind kind) {
   set_read_only(true);
   names_stuck_ = true;
-  fail(operation, Errc::io_error, kind, operation.inode == nullptr ? operation.path : operation.inode->path);
+  fail(operation, Errc::io_error, kind,
+       operation.inode == nullptr ? operation.path : operation.inode->path);
 }
 
 void SimDisk::perform(Operation& operation) {
-  if (operation.kind == Kind::write || operation.kind == Kind::truncate || operation.kind == Kind::sync) {
+  if (operation.kind == Kind::write || operation.kind == Kind::truncate ||
+      operation.kind == Kind::sync) {
     catch_up(*operation.inode);
     operation.inode->dirty_since = std::min(operation.inode->dirty_since, kernel_.now);
   } else if (operation.kind != Kind::read) {
@@ -41,13 +44,17 @@ void SimDisk::perform(Operation& operation) {
 }
 
 void SimDisk::perform_open(Operation& operation) {
-  kernel_.record(host_.id, TraceKind::disk_open, static_cast<std::uint64_t>(operation.mode), hash_text(operation.path));
+  kernel_.record(host_.id, TraceKind::disk_open, static_cast<std::uint64_t>(operation.mode),
+                 hash_text(operation.path));
 
   Result<std::shared_ptr<Inode>> found = names_->find(operation.path);
   if (!found && found.error() == Errc::not_found && operation.mode >= OpenMode::create) {
-    if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
-    if (free_bytes() == 0) return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
-    if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
+    if (read_only_)
+      return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
+    if (free_bytes() == 0)
+      return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
+    if (fails(options_.metadata_error, random_.metadata_error))
+      return names_fail(operation, FaultKind::metadata_error);
     found = names_->create(operation.path, false);
   } else if (found && operation.mode == OpenMode::create_new) {
     found = Error(Errc::already_exists, operation.path);
@@ -66,12 +73,15 @@ void SimDisk::perform_open(Operation& operation) {
 
 void SimDisk::perform_read(Operation& operation) {
   const PageCache& cache = operation.inode->cache;
-  const std::uint64_t in_file = operation.offset < cache.size() ? std::min(operation.count, cache.size() - operation.offset) : 0;
+  const std::uint64_t in_file = operation.offset < cache.size()
+                                    ? std::min(operation.count, cache.size() - operation.offset)
+                                    : 0;
   kernel_.record(host_.id, TraceKind::disk_read, operation.inode->id, operation.offset);
   if (fails(options_.read_error, random_.read_error))
     return fail(operation, Errc::io_error, FaultKind::read_error, operation.inode->path);
   if (cache.is_unreadable(operation.offset, in_file)) {
-    return fail(operation, Errc::io_error, FaultKind::latent_error, operation.inode->path + " has an unreadable sector");
+    return fail(operation, Errc::io_error, FaultKind::latent_error,
+                operation.inode->path + " has an unreadable sector");
   }
   operation.data = cache.read(operation.offset, static_cast<std::size_t>(in_file));
 }
@@ -105,8 +115,10 @@ void SimDisk::perform_write(Operation& operation) {
 
   const std::uint64_t last = operation.offset + (operation.count > 0 ? operation.count - 1 : 0);
   const bool partial = operation.offset % page_bytes != 0 || (last + 1) % page_bytes != 0;
-  if (partial && (inode.cache.is_unreadable(operation.offset, 1) || inode.cache.is_unreadable(last, 1))) {
-    return fail(operation, Errc::io_error, FaultKind::latent_error, inode.path + " has an unreadable sector");
+  if (partial &&
+      (inode.cache.is_unreadable(operation.offset, 1) || inode.cache.is_unreadable(last, 1))) {
+    return fail(operation, Errc::io_error, FaultKind::latent_error,
+                inode.path + " has an unreadable sector");
   }
 
   if (limit > 0) inode.cache.write(operation.offset, operation.pieces, limit);
@@ -116,12 +128,14 @@ void SimDisk::perform_truncate(Operation& operation) {
   Inode& inode = *operation.inode;
   kernel_.record(host_.id, TraceKind::disk_truncate, inode.id, operation.offset);
   if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, inode.path);
-  if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
+  if (fails(options_.metadata_error, random_.metadata_error))
+    return names_fail(operation, FaultKind::metadata_error);
   const std::uint64_t size = inode.cache.size();
   if (operation.offset > size && operation.offset - size > free_bytes())
     return fail(operation, Errc::no_space, FaultKind::no_space, inode.path);
   inode.cache.truncate(operation.offset);
-  if (options_.has_journal && operation.offset < size) truncations_.emplace_back(operation.inode, inode.cache.version());
+  if (options_.has_journal && operation.offset < size)
+    truncations_.emplace_back(operation.inode, inode.cache.version());
 }
 
 // The journal holds all name changes and all file truncations.
@@ -135,12 +149,14 @@ void SimDisk::commit_journal() {
 void SimDisk::perform_sync(Operation& operation) {
   Inode& inode = *operation.inode;
   kernel_.record(host_.id, TraceKind::disk_sync, inode.id, operation.version);
-  if (options_.has_journal && names_stuck_) return fail(operation, Errc::io_error, FaultKind::metadata_error, inode.path);
+  if (options_.has_journal && names_stuck_)
+    return fail(operation, Errc::io_error, FaultKind::metadata_error, inode.path);
 
   const bool ordered = inode.path.find(failing_sync_) != std::string::npos;
   if (ordered || fails(options_.sync_error, random_.sync_error)) {
     if (ordered) failing_sync_ = nothing;
-    for (const std::uint32_t page : inode.cache.dirty_pages(operation.version)) inode.cache.lose_page(page, operation.version);
+    for (const std::uint32_t page : inode.cache.dirty_pages(operation.version))
+      inode.cache.lose_page(page, operation.version);
     ++inode.failed_syncs;
     return fail(operation, Errc::io_error, FaultKind::sync_error, inode.path);
   }
@@ -150,7 +166,8 @@ void SimDisk::perform_sync(Operation& operation) {
   }
   inode.overcommitted = false;
 
-  if (fails(options_.lying_sync, random_.lying_sync) && damage_allowed(inode, FaultKind::lying_sync)) {
+  if (fails(options_.lying_sync, random_.lying_sync) &&
+      damage_allowed(inode, FaultKind::lying_sync)) {
     kernel_.fault(FaultKind::lying_sync, host_.id, no_node, kernel_.now, inode.path);
     return;
   }
@@ -163,14 +180,16 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
   PageCache& cache = inode.cache;
   for (const std::uint32_t page : cache.dirty_pages(version)) {
     const auto where = [&] { return inode.path + " page " + std::to_string(page); };
-    if (fails(options_.lost_write, random_.lost_write) && damage_allowed(inode, FaultKind::lost_write)) {
+    if (fails(options_.lost_write, random_.lost_write) &&
+        damage_allowed(inode, FaultKind::lost_write)) {
       cache.lose_page(page, version);
       kernel_.fault(FaultKind::lost_write, host_.id, no_node, kernel_.now, where());
       continue;
     }
 
     if (fails(options_.misdirected_write, random_.misdirected_write)) {
-      const auto victim = static_cast<std::uint32_t>(random_.misdirected_write.below(cache.page_count()));
+      const auto victim =
+          static_cast<std::uint32_t>(random_.misdirected_write.below(cache.page_count()));
       if (damage_allowed(inode, FaultKind::misdirected_write) && cache.misdirect(page, victim)) {
         cache.lose_page(page, version);
         kernel_.fault(FaultKind::misdirected_write, host_.id, no_node, kernel_.now,
@@ -180,7 +199,8 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
     }
 
     cache.settle_page(page, version);
-    if (fails(options_.latent_error, random_.latent_error) && damage_allowed(inode, FaultKind::latent_error)) {
+    if (fails(options_.latent_error, random_.latent_error) &&
+        damage_allowed(inode, FaultKind::latent_error)) {
       cache.make_unreadable(page);
       kernel_.fault(FaultKind::latent_error, host_.id, no_node, no_deadline, where());
     }
@@ -202,15 +222,19 @@ void SimDisk::perform_names(Operation& operation) {
     } else if (!(*found)->is_directory) {
       operation.error = Error(Errc::not_a_directory, operation.path);
     } else {
-      for (const auto& [name, inode] : (*found)->entries) operation.entries.push_back({name, inode->is_directory});
+      for (const auto& [name, inode] : (*found)->entries)
+        operation.entries.push_back({name, inode->is_directory});
     }
     return;
   }
   if (operation.kind == Kind::sync_dir) return perform_sync_dir(operation);
 
-  if (read_only_) return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
-  if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
-  const bool needs_space = operation.kind == Kind::create_directory || operation.kind == Kind::rename;
+  if (read_only_)
+    return fail(operation, Errc::read_only, FaultKind::metadata_error, operation.path);
+  if (fails(options_.metadata_error, random_.metadata_error))
+    return names_fail(operation, FaultKind::metadata_error);
+  const bool needs_space =
+      operation.kind == Kind::create_directory || operation.kind == Kind::rename;
   if (needs_space && free_bytes() == 0 && random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
@@ -244,8 +268,10 @@ void SimDisk::perform_sync_dir(Operation& operation) {
     return;
   }
 
-  if (names_stuck_) return fail(operation, Errc::io_error, FaultKind::metadata_error, operation.path);
-  if (fails(options_.metadata_error, random_.metadata_error)) return names_fail(operation, FaultKind::metadata_error);
+  if (names_stuck_)
+    return fail(operation, Errc::io_error, FaultKind::metadata_error, operation.path);
+  if (fails(options_.metadata_error, random_.metadata_error))
+    return names_fail(operation, FaultKind::metadata_error);
   const bool ordered = operation.path == failing_sync_dir_;
   if (ordered || fails(options_.sync_dir_error, random_.sync_dir_error)) {
     if (ordered) failing_sync_dir_ = nothing;
@@ -253,7 +279,8 @@ void SimDisk::perform_sync_dir(Operation& operation) {
   }
 
   // Adding a name may need a new block for the directory, but removing a name does not.
-  if (free_bytes() == 0 && names_->adds_to(**found, operation.version) && random_.no_space.below(2) == 0) {
+  if (free_bytes() == 0 && names_->adds_to(**found, operation.version) &&
+      random_.no_space.below(2) == 0) {
     return fail(operation, Errc::no_space, FaultKind::no_space, operation.path);
   }
 

@@ -10,7 +10,10 @@ namespace faultline::sim {
 class SimFile final : public File {
  public:
   SimFile(SimDisk& disk, std::shared_ptr<Inode> inode, bool writable)
-      : disk_(disk), inode_(std::move(inode)), writable_(writable), failures_seen_(inode_->failed_syncs) {}
+      : disk_(disk),
+        inode_(std::move(inode)),
+        writable_(writable),
+        failures_seen_(inode_->failed_syncs) {}
 
   Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override;
   Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) override;

@@ -31,12 +31,14 @@ Result<Names::Location> Names::location_of(std::string_view path) const {
   std::shared_ptr<Inode> directory = TRY(find(parent_path(path)));
   if (!directory->is_directory) return Error(Errc::not_a_directory, std::string(parent_path(path)));
   const std::size_t slash = path.rfind('/');
-  return Location{std::move(directory), std::string(slash == std::string_view::npos ? path : path.substr(slash + 1))};
+  return Location{std::move(directory),
+                  std::string(slash == std::string_view::npos ? path : path.substr(slash + 1))};
 }
 
 Result<std::shared_ptr<Inode>> Names::create(std::string_view path, bool directory) {
   const Location position = TRY(location_of(path));
-  if (position.directory->entries.contains(position.name)) return Error(Errc::already_exists, std::string(path));
+  if (position.directory->entries.contains(position.name))
+    return Error(Errc::already_exists, std::string(path));
   auto inode = std::make_shared<Inode>(next_inode_++, directory, std::string(path), used_);
   change({Edit{position.directory, position.name, inode}});
   return inode;
@@ -53,20 +55,25 @@ Result<> Names::rename(std::string_view from, std::string_view to) {
   const auto old = target.directory->entries.find(target.name);
   if (old != target.directory->entries.end()) {
     if (old->second == inode) return {};
-    if (old->second->is_directory && !inode->is_directory) return Error(Errc::already_exists, std::string(to));
-    if (!old->second->is_directory && inode->is_directory) return Error(Errc::not_a_directory, std::string(to));
+    if (old->second->is_directory && !inode->is_directory)
+      return Error(Errc::already_exists, std::string(to));
+    if (!old->second->is_directory && inode->is_directory)
+      return Error(Errc::not_a_directory, std::string(to));
     if (!old->second->entries.empty()) return Error(Errc::directory_not_empty, std::string(to));
   }
-  change({Edit{source.directory, source.name, nullptr}, Edit{target.directory, target.name, inode}});
+  change(
+      {Edit{source.directory, source.name, nullptr}, Edit{target.directory, target.name, inode}});
   inode->path = std::string(to);
   return {};
 }
 
 Result<> Names::link(std::string_view from, std::string_view to) {
   const std::shared_ptr<Inode> inode = TRY(find(from));
-  if (inode->is_directory) return Error(Errc::invalid_argument, std::string(from) + " is a directory");
+  if (inode->is_directory)
+    return Error(Errc::invalid_argument, std::string(from) + " is a directory");
   const Location target = TRY(location_of(to));
-  if (target.directory->entries.contains(target.name)) return Error(Errc::already_exists, std::string(to));
+  if (target.directory->entries.contains(target.name))
+    return Error(Errc::already_exists, std::string(to));
 
   change({Edit{target.directory, target.name, inode}});
   return {};
@@ -76,8 +83,10 @@ Result<> Names::remove(std::string_view path, bool directory) {
   const Location position = TRY(location_of(path));
   const auto entry = position.directory->entries.find(position.name);
   if (entry == position.directory->entries.end()) return Error(Errc::not_found, std::string(path));
-  if (directory && !entry->second->is_directory) return Error(Errc::not_a_directory, std::string(path));
-  if (!directory && entry->second->is_directory) return Error(Errc::invalid_argument, std::string(path) + " is a directory");
+  if (directory && !entry->second->is_directory)
+    return Error(Errc::not_a_directory, std::string(path));
+  if (!directory && entry->second->is_directory)
+    return Error(Errc::invalid_argument, std::string(path) + " is a directory");
   if (!entry->second->entries.empty()) return Error(Errc::directory_not_empty, std::string(path));
   change({Edit{position.directory, position.name, nullptr}});
   return {};
@@ -106,7 +115,8 @@ void Names::make_durable(const Change& change) {
 
 bool Names::adds_to(const Inode& directory, std::uint64_t version) const {
   return std::any_of(pending_.begin(), pending_.end(), [&](const Change& change) {
-    return change.version <= version && std::any_of(change.edits.begin(), change.edits.end(), [&](const Edit& edit) {
+    return change.version <= version &&
+           std::any_of(change.edits.begin(), change.edits.end(), [&](const Edit& edit) {
              return edit.directory.get() == &directory && edit.becomes != nullptr;
            });
   });
@@ -117,15 +127,18 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
   for (std::size_t i = pending_.size(); i-- > 0;) {
     const Change& later = pending_[i];
     const auto touches = [&](const Edit& edit) { return edit.directory.get() == &directory; };
-    wanted[i] = wanted[i] || (later.version <= version && std::any_of(later.edits.begin(), later.edits.end(), touches));
-    for (std::size_t j = 0; wanted[i] && j < i; ++j) wanted[j] = wanted[j] || later.touches_names_of(pending_[j]);
+    wanted[i] = wanted[i] || (later.version <= version &&
+                              std::any_of(later.edits.begin(), later.edits.end(), touches));
+    for (std::size_t j = 0; wanted[i] && j < i; ++j)
+      wanted[j] = wanted[j] || later.touches_names_of(pending_[j]);
   }
 
   std::vector<std::shared_ptr<Inode>> gone;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < pending_.size(); ++i) {
     if (wanted[i]) {
-      if (std::shared_ptr<Inode> removed = removed_by(pending_[i])) gone.push_back(std::move(removed));
+      if (std::shared_ptr<Inode> removed = removed_by(pending_[i]))
+        gone.push_back(std::move(removed));
       make_durable(pending_[i]);
     } else if (kept++ != i) {
       pending_[kept - 1] = std::move(pending_[i]);
@@ -133,10 +146,12 @@ void Names::settle(const Inode& directory, std::uint64_t version) {
   }
   pending_.resize(kept);
 
-  // Changes inside a directory whose removal is durable cannot be undone any more, and its space is free.
+  // Changes inside a directory whose removal is durable cannot be undone any more, and its space is
+  // free.
   std::erase_if(pending_, [&](const Change& change) {
-    return std::all_of(change.edits.begin(), change.edits.end(),
-                       [&](const Edit& edit) { return std::find(gone.begin(), gone.end(), edit.directory) != gone.end(); });
+    return std::all_of(change.edits.begin(), change.edits.end(), [&](const Edit& edit) {
+      return std::find(gone.begin(), gone.end(), edit.directory) != gone.end();
+    });
   });
 }
 
@@ -156,8 +171,9 @@ std::shared_ptr<Inode> Names::removed_by(const Change& change) {
 std::size_t Names::decide(Choices& choices) {
   std::vector<const Change*> lost;
   for (const Change& change : pending_) {
-    const bool impossible =
-        std::any_of(lost.begin(), lost.end(), [&](const Change* earlier) { return change.touches_names_of(*earlier); });
+    const bool impossible = std::any_of(lost.begin(), lost.end(), [&](const Change* earlier) {
+      return change.touches_names_of(*earlier);
+    });
     if (impossible || choices.choose(Choices::Kind::name, 2) == 0) {
       lost.push_back(&change);
     } else {
@@ -185,7 +201,8 @@ void Names::restore(const std::shared_ptr<Inode>& directory) {
   }
 }
 
-void Names::collect(const std::shared_ptr<Inode>& directory, std::vector<std::shared_ptr<Inode>>& files) {
+void Names::collect(const std::shared_ptr<Inode>& directory,
+                    std::vector<std::shared_ptr<Inode>>& files) {
   for (const auto& [name, inode] : directory->entries) {
     if (inode->is_directory) {
       collect(inode, files);

@@ -36,18 +36,20 @@ struct Inode {
   const std::uint64_t id;
   const bool is_directory;
   std::string path;  // The most recent path, which is used in reports.
-  PageCache cache;  // A file's content.
-  Entries entries;  // A directory's entries, as the kernel sees them.
-  Entries durable;  // A directory's entries on the disk.
+  PageCache cache;   // A file's content.
+  Entries entries;   // A directory's entries, as the kernel sees them.
+  Entries durable;   // A directory's entries on the disk.
   /// The time of a file's oldest change that the kernel has not written back yet.
   Time dirty_since = no_deadline;
   std::uint64_t failed_syncs = 0;
-  bool overcommitted = false;  // Whether the file was written while the disk was full. If so, the next sync will fail.
+  /// Whether the file was written while the disk was full. If so, the next sync will fail.
+  bool overcommitted = false;
 };
 
 class Names {
  public:
-  explicit Names(std::uint64_t& used) : used_(used), root_(std::make_shared<Inode>(0, true, "", used)) {}
+  explicit Names(std::uint64_t& used)
+      : used_(used), root_(std::make_shared<Inode>(0, true, "", used)) {}
 
   /// Errors: not_found, not_a_directory (something on the way is a file).
   Result<std::shared_ptr<Inode>> find(std::string_view path) const;
@@ -58,7 +60,8 @@ class Names {
 
   /// Returns the number of the newest change.
   std::uint64_t version() const { return version_; }
-  /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that they depend on.
+  /// Makes the changes up to `version` that touch `directory` durable, and the earlier ones that
+  /// they depend on.
   void settle(const Inode& directory, std::uint64_t version);
   /// Makes every change durable.
   void settle_all();
@@ -95,7 +98,8 @@ class Names {
   static std::shared_ptr<Inode> removed_by(const Change& change);
   std::size_t decide(Choices& choices);
   std::size_t decide_in_order(Choices& choices);
-  static void collect(const std::shared_ptr<Inode>& directory, std::vector<std::shared_ptr<Inode>>& files);
+  static void collect(const std::shared_ptr<Inode>& directory,
+                      std::vector<std::shared_ptr<Inode>>& files);
   void restore(const std::shared_ptr<Inode>& directory);
 
   std::uint64_t& used_;

@@ -6,7 +6,9 @@
 namespace faultline::sim {
 namespace {
 
-std::uint32_t page_of(std::uint64_t offset) { return static_cast<std::uint32_t>(offset / page_bytes); }
+std::uint32_t page_of(std::uint64_t offset) {
+  return static_cast<std::uint32_t>(offset / page_bytes);
+}
 
 Slice copy_page(const Slice& content) {
   Buffer copy(page_bytes);
@@ -27,7 +29,8 @@ bool is_zero(Bytes bytes) {
 Slice PageCache::read(std::uint64_t offset, std::size_t count) const {
   if (offset >= size_ || count == 0) return {};
 
-  const std::size_t wanted = static_cast<std::size_t>(std::min<std::uint64_t>(count, size_ - offset));
+  const std::size_t wanted =
+      static_cast<std::size_t>(std::min<std::uint64_t>(count, size_ - offset));
   const std::size_t start = offset % page_bytes;
   if (start + wanted <= page_bytes && page_of(offset) < pages_.size()) {
     const Page& page = pages_[page_of(offset)];
@@ -54,7 +57,8 @@ void PageCache::write(std::uint64_t offset, std::span<const Slice> pieces, std::
   ++version_;
   std::uint64_t at = offset;
   for (const Slice& piece : pieces) {
-    const std::size_t part = static_cast<std::size_t>(std::min<std::uint64_t>(piece.size(), limit - (at - offset)));
+    const std::size_t part =
+        static_cast<std::size_t>(std::min<std::uint64_t>(piece.size(), limit - (at - offset)));
     if (part > 0) write_piece(at, piece.part(0, part));
     at += part;
   }
@@ -62,7 +66,8 @@ void PageCache::write(std::uint64_t offset, std::span<const Slice> pieces, std::
 }
 
 void PageCache::write_piece(std::uint64_t offset, const Slice& piece) {
-  if (page_of(offset + piece.size() - 1) >= pages_.size()) pages_.resize(page_of(offset + piece.size() - 1) + 1);
+  if (page_of(offset + piece.size() - 1) >= pages_.size())
+    pages_.resize(page_of(offset + piece.size() - 1) + 1);
 
   std::size_t done = 0;
   while (done < piece.size()) {
@@ -90,7 +95,8 @@ void PageCache::write_part(Page& page, std::size_t at, Bytes bytes) {
   own(page);
   const bool over_zeros = at >= page.filled;
   Slice old = over_zeros ? Slice() : Slice::copy_of(page.content.bytes().subspan(at, bytes.size()));
-  page.undo.push_back({version_, static_cast<std::uint16_t>(at), static_cast<std::uint16_t>(bytes.size()), std::move(old)});
+  page.undo.push_back({version_, static_cast<std::uint16_t>(at),
+                       static_cast<std::uint16_t>(bytes.size()), std::move(old)});
   std::memcpy(page.content.writable().data() + at, bytes.data(), bytes.size());
   page.filled = std::max(page.filled, static_cast<std::uint16_t>(at + bytes.size()));
 }
@@ -99,7 +105,8 @@ void PageCache::truncate(std::uint64_t size) {
   ++version_;
   if (size < size_) {
     const std::uint32_t first = page_of(size);
-    for (std::uint32_t page = first; page < pages_.size(); ++page) zero_from(page, page == first ? size % page_bytes : 0);
+    for (std::uint32_t page = first; page < pages_.size(); ++page)
+      zero_from(page, page == first ? size % page_bytes : 0);
   }
   if (size != size_) set_size(size);
 }
@@ -115,7 +122,8 @@ void PageCache::zero_from(std::uint32_t index, std::size_t at) {
   } else {
     own(page);
     const std::size_t count = page_bytes - at;
-    page.undo.push_back({version_, static_cast<std::uint16_t>(at), static_cast<std::uint16_t>(count),
+    page.undo.push_back({version_, static_cast<std::uint16_t>(at),
+                         static_cast<std::uint16_t>(count),
                          Slice::copy_of(page.content.bytes().subspan(at))});
     std::memset(page.content.writable().data() + at, 0, count);
   }
@@ -147,7 +155,8 @@ void PageCache::set_size(std::uint64_t size) {
 std::vector<std::uint32_t> PageCache::dirty_pages(std::uint64_t version) const {
   std::vector<std::uint32_t> pages;
   for (const std::uint32_t index : unsettled_) {
-    if (pages_[index].dirty && pages_[index].undo.front().version <= version) pages.push_back(index);
+    if (pages_[index].dirty && pages_[index].undo.front().version <= version)
+      pages.push_back(index);
   }
   std::sort(pages.begin(), pages.end());
   return pages;
@@ -155,8 +164,8 @@ std::vector<std::uint32_t> PageCache::dirty_pages(std::uint64_t version) const {
 
 void PageCache::settle_page(std::uint32_t index, std::uint64_t version) {
   Page& page = pages_[index];
-  const auto newer =
-      std::find_if(page.undo.begin(), page.undo.end(), [version](const Undo& undo) { return undo.version > version; });
+  const auto newer = std::find_if(page.undo.begin(), page.undo.end(),
+                                  [version](const Undo& undo) { return undo.version > version; });
   page.undo.erase(page.undo.begin(), newer);
   page.dirty = !page.undo.empty();
   page.unreadable = false;  // The disk remaps a completely overwritten sector to a spare sector.
@@ -215,7 +224,8 @@ void PageCache::make_unreadable(std::uint32_t index) {
 
 bool PageCache::is_unreadable(std::uint64_t offset, std::uint64_t count) const {
   if (!any_unreadable_ || count == 0) return false;
-  for (std::uint64_t index = offset / page_bytes; index <= (offset + count - 1) / page_bytes && index < pages_.size(); ++index) {
+  for (std::uint64_t index = offset / page_bytes;
+       index <= (offset + count - 1) / page_bytes && index < pages_.size(); ++index) {
     if (pages_[index].unreadable && !pages_[index].cached) return true;
   }
   return false;
@@ -242,7 +252,8 @@ Slice PageCache::version_of(const Page& page, std::size_t kept) {
 std::vector<std::size_t> PageCache::versions_of(const Page& page) {
   std::vector<std::size_t> versions{0};
   for (std::size_t i = 0; i < page.undo.size(); ++i) {
-    if (i + 1 == page.undo.size() || page.undo[i + 1].version != page.undo[i].version) versions.push_back(i + 1);
+    if (i + 1 == page.undo.size() || page.undo[i + 1].version != page.undo[i].version)
+      versions.push_back(i + 1);
   }
   return versions;
 }
@@ -274,7 +285,9 @@ void PageCache::decide_page(Page& page, Choices& choices, Loss& loss) {
   // One version was on the disk, and a newer version was being written over it.
   const std::size_t last = versions.size() - 1;
   const std::uint64_t below = last > 1 ? choices.choose(Choices::Kind::torn_versions, last) : 0;
-  const std::uint64_t above = below + 1 + (last - below > 1 ? choices.choose(Choices::Kind::torn_versions, last - below) : 0);
+  const std::uint64_t above =
+      below + 1 +
+      (last - below > 1 ? choices.choose(Choices::Kind::torn_versions, last - below) : 0);
 
   const Slice old_image = copy_page(version_of(page, versions[below]));
   const Slice new_image = copy_page(version_of(page, versions[above]));
@@ -312,7 +325,8 @@ void PageCache::decide_length(Choices& choices, Loss& loss) {
 void PageCache::undo_from(std::uint64_t version) {
   for (const std::uint32_t index : unsettled_) {
     Page& page = pages_[index];
-    const auto first = std::ranges::find_if(page.undo, [&](const Undo& undo) { return undo.version >= version; });
+    const auto first =
+        std::ranges::find_if(page.undo, [&](const Undo& undo) { return undo.version >= version; });
     if (first == page.undo.end()) continue;
     page.content = version_of(page, static_cast<std::size_t>(first - page.undo.begin()));
     page.filled = page_bytes;
@@ -325,18 +339,22 @@ void PageCache::undo_from(std::uint64_t version) {
 // changes. This function does not decide which overwrites survive.
 void PageCache::decide_journal(Choices& choices) {
   const std::vector<SizeChange> changes = std::exchange(size_changes_, {});
-  const std::span<const SizeChange> committed(changes.data(), choices.choose(Choices::Kind::length, changes.size() + 1));
+  const std::span<const SizeChange> committed(
+      changes.data(), choices.choose(Choices::Kind::length, changes.size() + 1));
 
   // After a truncation the file uses new blocks. So if the truncation is lost, the old blocks are
   // unchanged.
   const std::uint64_t size = committed.empty() ? durable_size_ : committed.back().size;
   const auto shrinks = [&](const SizeChange& change) { return change.size < size; };
-  const auto lost_truncation = std::find_if(changes.begin() + std::ssize(committed), changes.end(), shrinks);
+  const auto lost_truncation =
+      std::find_if(changes.begin() + std::ssize(committed), changes.end(), shrinks);
   if (lost_truncation != changes.end()) undo_from(lost_truncation->version);
   if (committed.empty()) return;
 
-  // The kernel writes back page by page, so the last append may end at the beginning of any of its pages.
-  const std::uint64_t size_before = committed.size() > 1 ? committed[committed.size() - 2].size : durable_size_;
+  // The kernel writes back page by page, so the last append may end at the beginning of any of its
+  // pages.
+  const std::uint64_t size_before =
+      committed.size() > 1 ? committed[committed.size() - 2].size : durable_size_;
   std::vector<std::uint64_t> ends{size};
   for (const std::uint32_t index : dirty_pages(committed.back().version)) {
     const std::vector<Undo>& undo = pages_[index].undo;
@@ -346,7 +364,8 @@ void PageCache::decide_journal(Choices& choices) {
     if (last == undo.rend()) continue;
 
     const std::uint64_t begin = std::uint64_t{index} * page_bytes;
-    if (last->version == committed.back().version && begin > size_before && begin < size) ends.insert(ends.end() - 1, begin);
+    if (last->version == committed.back().version && begin > size_before && begin < size)
+      ends.insert(ends.end() - 1, begin);
     settle_page(index, last->version);
   }
   durable_size_ = ends.size() > 1 ? ends[choices.choose(Choices::Kind::length, ends.size())] : size;
@@ -366,7 +385,8 @@ PageCache::Loss PageCache::power_loss(Choices& choices, bool is_ordered) {
   // When the file grows again, the bytes past the old end must read as zeros.
   const std::size_t pages = static_cast<std::size_t>((size_ + page_bytes - 1) / page_bytes);
   if (pages_.size() > pages) pages_.resize(pages);
-  if (const std::size_t rest = size_ % page_bytes; rest != 0 && pages_.size() == pages && !pages_.back().content.empty()) {
+  if (const std::size_t rest = size_ % page_bytes;
+      rest != 0 && pages_.size() == pages && !pages_.back().content.empty()) {
     own(pages_.back());
     std::memset(pages_.back().content.writable().data() + rest, 0, page_bytes - rest);
     pages_.back().filled = static_cast<std::uint16_t>(rest);

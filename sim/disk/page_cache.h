@@ -1,13 +1,15 @@
-// PageCache: the content of one file as the kernel caches it, and how it differs from the content on the disk.
+// PageCache: the content of one file as the kernel caches it, and how it differs from the content
+// on the disk.
 //
-// Only the newest content is stored. Each page remembers, oldest first, how to undo the writes that are not durable; what the
-// disk holds is the content with all of them undone. A sync forgets undo records and copies nothing, an append of 100 bytes
-// copies 100 bytes, and a write of whole pages shares the writer's bytes. Undoing the newest few gives every intermediate
-// version.
+// Only the newest content is stored. Each page remembers, oldest first, how to undo the writes that
+// are not durable; what the disk holds is the content with all of them undone. A sync forgets undo
+// records and copies nothing, an append of 100 bytes copies 100 bytes, and a write of whole pages
+// shares the writer's bytes. Undoing the newest few gives every intermediate version.
 //
-// A page with undo records is either dirty (a sync will write it) or clean and lost: the disk silently holds something else. That
-// second state is what a failed sync, a lost write and a misdirected write leave behind (after Rebello et al., "Can Applications
-// Recover from fsync Failures?", ATC'20).
+// A page with undo records is either dirty (a sync will write it) or clean and lost: the disk
+// silently holds something else. That second state is what a failed sync, a lost write and a
+// misdirected write leave behind (after Rebello et al., "Can Applications Recover from fsync
+// Failures?", ATC'20).
 #pragma once
 
 #include <cstdint>
@@ -49,11 +51,13 @@ class PageCache {
   /// Records that the page has not reached the disk, although the kernel believes it has. The page
   /// is clean, and still reads as the new content.
   void lose_page(std::uint32_t page, std::uint64_t version);
-  /// The disk's copy of `victim` is overwritten with the content of `page`, unnoticed. Returns: false if victim is not clean.
+  /// The disk's copy of `victim` is overwritten with the content of `page`, unnoticed. Returns:
+  /// false if victim is not clean.
   bool misdirect(std::uint32_t page, std::uint32_t victim);
 
   // --- at rest ---
-  /// Flips a bit on the disk and in the cache. Requires: the page is clean. Returns: false if it holds nothing.
+  /// Flips a bit on the disk and in the cache. Requires: the page is clean. Returns: false if it
+  /// holds nothing.
   bool flip_bit(std::uint64_t offset, unsigned bit);
   void make_unreadable(std::uint32_t page);
   /// Whether a page of the range cannot be read from the disk and is not cached either.
@@ -69,11 +73,14 @@ class PageCache {
     bool length = false;
   };
   /// Power loss: `choices` decides about everything that is not durable. What is left is durable.
-  /// `is_ordered`: appended data reaches the disk before the new length, as with data=ordered (ext4(5)).
+  /// `is_ordered`: appended data reaches the disk before the new length, as with data=ordered
+  /// (ext4(5)).
   Loss power_loss(Choices& choices, bool is_ordered);
 
   std::size_t page_count() const { return pages_.size(); }
-  bool is_clean(std::uint32_t page) const { return page < pages_.size() && pages_[page].undo.empty(); }
+  bool is_clean(std::uint32_t page) const {
+    return page < pages_.size() && pages_[page].undo.empty();
+  }
 
  private:
   struct Undo {
@@ -83,9 +90,10 @@ class PageCache {
     Slice old;  // An empty slice means that the old bytes were zeros.
   };
   struct Page {
-    Slice content;  // The slice has page_bytes bytes, or is empty for a page of zeros.
+    Slice content;             // The slice has page_bytes bytes, or is empty for a page of zeros.
     std::uint16_t filled = 0;  // The bytes from this position on are zeros.
-    bool owned = false;  // True if no other Slice shares the content, which can then be changed in place.
+    // True if no other Slice shares the content, which can then be changed in place.
+    bool owned = false;
     bool dirty = false;
     bool listed = false;  // Whether the page is in unsettled_.
     bool unreadable = false;

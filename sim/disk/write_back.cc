@@ -1,11 +1,13 @@
-// The kernel writes dirty data to the disk by itself, so that a power loss takes only the last half minute.
+// The kernel writes dirty data to the disk by itself, so that a power loss takes only the last half
+// minute.
 //
-// Linux wakes its flusher every five seconds (vm.dirty_writeback_centisecs). The flusher writes all dirty pages of each file that
-// has been dirty for vm.dirty_expire_centisecs, 30 s by default. Changes of names follow the same rule here; ext4 commits them
-// sooner. Source: Documentation/admin-guide/sysctl/vm.rst.
+// Linux wakes its flusher every five seconds (vm.dirty_writeback_centisecs). The flusher writes all
+// dirty pages of each file that has been dirty for vm.dirty_expire_centisecs, 30 s by default.
+// Changes of names follow the same rule here; ext4 commits them sooner. Source:
+// Documentation/admin-guide/sysctl/vm.rst.
 //
-// No event is scheduled for this. The disk catches up with a file before the next operation on it, and before the disk stalls,
-// becomes read-only or loses power.
+// No event is scheduled for this. The disk catches up with a file before the next operation on it,
+// and before the disk stalls, becomes read-only or loses power.
 #include "sim/disk/disk.h"
 #include "sim/hash.h"
 #include "sim/node.h"
@@ -21,14 +23,16 @@ bool SimDisk::is_written_back(Time dirty_since) const {
   const Time expires = after(dirty_since, options_.write_back_after);
   if (kernel_.now < expires || read_only_ || kernel_.now < stalled_until_) return false;
   // The flushers of different machines wake at different moments.
-  const Duration phase(hash_text(host_.node_name) % static_cast<std::uint64_t>(flusher_period.count()));
+  const Duration phase(hash_text(host_.node_name) %
+                       static_cast<std::uint64_t>(flusher_period.count()));
   return kernel_.now >= expires + flusher_period - (expires - Time{} + phase) % flusher_period;
 }
 
 void SimDisk::catch_up(Inode& file) {
   if (!is_written_back(file.dirty_since) || file.overcommitted) return;
   PageCache& cache = file.cache;
-  for (const std::uint32_t page : cache.dirty_pages(cache.version())) cache.settle_page(page, cache.version());
+  for (const std::uint32_t page : cache.dirty_pages(cache.version()))
+    cache.settle_page(page, cache.version());
   cache.settle_size(cache.version());
   cache.sweep();
   file.dirty_since = no_deadline;

@@ -31,8 +31,10 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
 
   Link& there = link(client.id, server);
   Link& back = link(server, client.id);
-  const std::string own_name = client.names.empty() ? std::string("localhost") : client.names.front();
-  connection.half[0] = Half{.host = client.id, .local = {client.id == server ? peer.host : own_name, free_port(client)}};
+  const std::string own_name =
+      client.names.empty() ? std::string("localhost") : client.names.front();
+  connection.half[0] = Half{
+      .host = client.id, .local = {client.id == server ? peer.host : own_name, free_port(client)}};
   connection.half[1] = Half{.host = server, .local = peer};
 
   Link* const links[2] = {&there, &back};
@@ -41,10 +43,12 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
     pipe.link = links[side];
     pipe.random = links[side]->next_pipe_random();
     const LinkOptions& options = links[side]->options;
-    const bool small = options.small_window.numerator != 0 && links[side]->small_window.chance(options.small_window);
+    const bool small = options.small_window.numerator != 0 &&
+                       links[side]->small_window.chance(options.small_window);
     pipe.window = small ? options.small_window_bytes : options.window_bytes;
     ENSURE(pipe.window > 0);
-    if (small) kernel_.fault(FaultKind::small_window, links[side]->from, links[side]->to, no_deadline);
+    if (small)
+      kernel_.fault(FaultKind::small_window, links[side]->from, links[side]->to, no_deadline);
   }
 
   if (there.options.refuse.numerator != 0 && there.refuse.chance(there.options.refuse)) {
@@ -54,7 +58,8 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
   }
 
   kernel_.record(client.id, TraceKind::connect, connection.serial, server.value());
-  connect_event(connection, EventKind::connect_arrives, kernel_.now + there.options.latency.sample(there.setup));
+  connect_event(connection, EventKind::connect_arrives,
+                kernel_.now + there.options.latency.sample(there.setup));
   return connection;
 }
 
@@ -77,7 +82,8 @@ void Internet::respond(Connection& connection, Errc failure, bool injected) {
   connection.failure = failure;
   connection.failure_injected = injected;
   if (failure != Errc::none) {
-    kernel_.record(connection.half[0].host, TraceKind::connect_failed, connection.serial, static_cast<std::uint64_t>(failure));
+    kernel_.record(connection.half[0].host, TraceKind::connect_failed, connection.serial,
+                   static_cast<std::uint64_t>(failure));
   } else {
     connection.phase = Connection::Phase::established;
     connection.half[0].attached = true;
@@ -97,8 +103,8 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
 
   Half& to = connection.half[1];
   Host& server = host(to.host);
-  const bool lost =
-      connection.pipe[0].link->blocked() || connection.pipe[1].link->blocked() || !server.up || connection.forgotten;
+  const bool lost = connection.pipe[0].link->blocked() || connection.pipe[1].link->blocked() ||
+                    !server.up || connection.forgotten;
   SimListener* listener = lost ? nullptr : find_listener(server, to.local);
   if (lost || (listener != nullptr && listener->pending_.size() >= SimListener::backlog)) {
     retry_connect(connection, EventKind::connect_arrives);
@@ -116,7 +122,8 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
   } else {
     connection.phase = Connection::Phase::accepted;
     to.attached = true;
-    to.machine_lost = false;  // A request that was in flight during a power loss reaches the machine when the power is back.
+    // A request that was in flight during a power loss reaches the machine when the power is back.
+    to.machine_lost = false;
     connection.pipe[1].last_arrival = responded;
     listener->pending_.emplace_back(connection.slot, connection.generation);
     listener->acceptors_.wake_one();
@@ -134,7 +141,8 @@ void Internet::on_connect_responds(std::uint32_t slot, std::uint32_t generation)
     if (connection.phase == Connection::Phase::accepted && !connection.half[0].broken) {
       // The server has a connection whose client is gone. The client's machine sends a reset if it
       // has power.
-      if (host(connection.half[0].host).up) send_reset(connection, 0, connection.half[0].machine_lost);
+      if (host(connection.half[0].host).up)
+        send_reset(connection, 0, connection.half[0].machine_lost);
     }
     release_if_done(connection);
     return;
@@ -150,7 +158,8 @@ void Internet::on_connect_responds(std::uint32_t slot, std::uint32_t generation)
     return;
   }
   respond(connection, Errc::none, false);
-  // The server may have closed the connection meanwhile, or crashed and restarted: its segments arrive later.
+  // The server may have closed the connection meanwhile, or crashed and restarted: its segments
+  // arrive later.
 }
 
 void Internet::abandon(Connection& connection) {
@@ -159,7 +168,8 @@ void Internet::abandon(Connection& connection) {
     close(connection, 0, false);
     return;
   }
-  if (connection.phase == Connection::Phase::accepted && connection.connect_events == 0) send_reset(connection, 0, true);
+  if (connection.phase == Connection::Phase::accepted && connection.connect_events == 0)
+    send_reset(connection, 0, true);
   release_if_done(connection);
 }
 
@@ -168,7 +178,8 @@ Connection* Internet::next_accepted(SimListener& listener) {
     const auto [slot, generation] = listener.pending_.front();
     listener.pending_.pop_front();
     Connection& connection = connections_[slot];
-    if (!connection.in_use || connection.generation != generation || !connection.half[1].attached) continue;
+    if (!connection.in_use || connection.generation != generation || !connection.half[1].attached)
+      continue;
     kernel_.record(listener.host_.id, TraceKind::accept, connection.serial);
     return &connection;
   }
@@ -177,7 +188,8 @@ Connection* Internet::next_accepted(SimListener& listener) {
 
 void Internet::stop_listening(SimListener& listener) {
   std::erase(listener.host_.listeners, &listener);
-  if (listener.host_.severed) return;  // The machine's kernel closes the waiting connections if the machine has power.
+  // The machine's kernel closes the waiting connections if the machine has power.
+  if (listener.host_.severed) return;
   while (Connection* connection = next_accepted(listener)) {
     send_reset(*connection, 1, false);
     connection->half[1].attached = false;

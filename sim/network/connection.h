@@ -1,10 +1,12 @@
-// The state of one simulated TCP connection: two halves, one per machine, and two pipes, one per direction.
+// The state of one simulated TCP connection: two halves, one per machine, and two pipes, one per
+// direction.
 //
-// A pipe is a queue of bytes with three marks, taken <= arrived <= written: the reader has consumed up to `taken`, may read up to
-// `arrived`, and the rest is on the wire, cut into segments that arrive in order. The writer may be at most a window ahead of
-// `acknowledged`, which follows `taken` unless the way back is blocked. A connection stays in its pool slot until neither machine
-// has state of it and nothing is on the wire. Then the slot is reused, and its generation tells events of the earlier connection
-// from those of the new one.
+// A pipe is a queue of bytes with three marks, taken <= arrived <= written: the reader has consumed
+// up to `taken`, may read up to `arrived`, and the rest is on the wire, cut into segments that
+// arrive in order. The writer may be at most a window ahead of `acknowledged`, which follows
+// `taken` unless the way back is blocked. A connection stays in its pool slot until neither machine
+// has state of it and nothing is on the wire. Then the slot is reused, and its generation tells
+// events of the earlier connection from those of the new one.
 #pragma once
 
 #include <array>
@@ -55,9 +57,10 @@ struct Pipe {
   std::uint64_t arrived = 0;
   std::uint64_t taken = 0;
   std::uint64_t acknowledged = 0;
-  bool ended = false;  // Whether the end of the stream has arrived.
+  bool ended = false;         // Whether the end of the stream has arrived.
   bool delivery_due = false;  // Whether a deliver event is in the queue.
-  bool held = false;  // Whether the bytes on the wire are waiting for the link or for the receiving machine.
+  /// Whether the bytes on the wire are waiting for the link or for the receiving machine.
+  bool held = false;
   bool acknowledgement_held = false;
   std::uint32_t holds = 0;  // The number of holds that delay the pipe's segments (hold.h).
   Time last_arrival{};
@@ -72,9 +75,11 @@ struct Half {
   NodeId host = no_node;
   Endpoint local{};
   bool attached = false;  // Whether a Stream or a listener's queue holds this half.
-  bool machine_lost = false;  // Whether the machine lost power. After its restart, the machine has no state for this connection.
-  bool broken = false;  // Whether either side has reset the connection.
-  bool aborted = false;  // Whether this half's own Stream has reset the connection.
+  /// Whether the machine lost power. After its restart, the machine has no state for this
+  /// connection.
+  bool machine_lost = false;
+  bool broken = false;    // Whether either side has reset the connection.
+  bool aborted = false;   // Whether this half's own Stream has reset the connection.
   bool injected = false;  // Whether an injected fault broke the connection.
   bool write_shut = false;
 };

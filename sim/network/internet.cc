@@ -12,7 +12,9 @@ namespace {
 // IANA's range of ephemeral ports starts here.
 constexpr std::uint16_t first_ephemeral_port = 49152;
 
-bool is_loopback(std::string_view name) { return name == "localhost" || name == "127.0.0.1" || name == "::1"; }
+bool is_loopback(std::string_view name) {
+  return name == "localhost" || name == "127.0.0.1" || name == "::1";
+}
 bool is_wildcard(std::string_view name) { return name == "0.0.0.0" || name == "::"; }
 
 }  // namespace
@@ -31,22 +33,27 @@ Host& Internet::add_host(NodeId id, std::string node_name, std::vector<std::stri
 NodeId Internet::resolve(NodeId from, std::string_view name) const {
   if (is_loopback(name) || is_wildcard(name)) return from;
   for (const std::unique_ptr<Host>& host : hosts_) {
-    if (std::find(host->names.begin(), host->names.end(), name) != host->names.end()) return host->id;
+    if (std::find(host->names.begin(), host->names.end(), name) != host->names.end())
+      return host->id;
   }
   return no_node;
 }
 
 bool Internet::is_own_name(const Host& host, std::string_view name) const {
-  return is_loopback(name) || is_wildcard(name) || std::find(host.names.begin(), host.names.end(), name) != host.names.end();
+  return is_loopback(name) || is_wildcard(name) ||
+         std::find(host.names.begin(), host.names.end(), name) != host.names.end();
 }
 
 std::uint16_t Internet::free_port(Host& host) {
-  // It is enough that no listener has the port: the simulator distinguishes connections by slot, not by port.
+  // It is enough that no listener has the port: the simulator distinguishes connections by slot,
+  // not by port.
   for (;;) {
     const std::uint16_t port = host.next_port;
-    host.next_port = port == UINT16_MAX ? first_ephemeral_port : static_cast<std::uint16_t>(port + 1);
-    const bool taken = std::any_of(host.listeners.begin(), host.listeners.end(),
-                                   [port](const SimListener* listener) { return listener->local().port == port; });
+    host.next_port =
+        port == UINT16_MAX ? first_ephemeral_port : static_cast<std::uint16_t>(port + 1);
+    const bool taken =
+        std::any_of(host.listeners.begin(), host.listeners.end(),
+                    [port](const SimListener* listener) { return listener->local().port == port; });
     if (!taken) return port;
   }
 }
@@ -119,7 +126,8 @@ Link& Internet::link(NodeId from, NodeId to) {
   std::unique_ptr<Link>& position = links_[{from, to}];
   if (position == nullptr) {
     const LinkOptions& options = from == to ? kernel_.options.loopback : kernel_.options.link;
-    position = std::make_unique<Link>(from, to, options, random_.child(host(from).node_name + ">" + host(to).node_name));
+    position = std::make_unique<Link>(
+        from, to, options, random_.child(host(from).node_name + ">" + host(to).node_name));
   }
   return *position;
 }
@@ -148,7 +156,8 @@ void Internet::retransmit(Connection& connection, std::size_t side) {
   // be up to a minute late (RFC 6298).
   const Duration lost_for = std::min<Duration>(kernel_.now - pipe.last_arrival, 60s);
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
-  const Time arrives = kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);
+  const Time arrives =
+      kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);
   for (std::size_t i = 0; i < pipe.segments.size(); ++i) {
     Segment& segment = pipe.segments.at(i);
     segment.arrives = std::max(segment.arrives, arrives);
@@ -162,7 +171,8 @@ void Internet::reset_connections(NodeId a, NodeId b) {
   for (Connection& connection : connections_) {
     const bool between = (connection.half[0].host == a && connection.half[1].host == b) ||
                          (connection.half[0].host == b && connection.half[1].host == a);
-    if (!connection.in_use || !between || connection.phase == Connection::Phase::connecting) continue;
+    if (!connection.in_use || !between || connection.phase == Connection::Phase::connecting)
+      continue;
     for (std::size_t side = 0; side < 2; ++side) break_half(connection, side, true);
     release_if_done(connection);
   }

@@ -18,9 +18,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/kernel.h"
 #include "sim/network/connection.h"
 #include "sim/network/hold.h"
-#include "sim/kernel.h"
 #include "sim/network/link.h"
 
 namespace faultline::sim {
@@ -30,15 +30,16 @@ struct Host {
   NodeId id = no_node;
   std::string node_name;
   std::vector<std::string> names;
-  bool up = true;  // Whether the machine has power.
+  bool up = true;       // Whether the machine has power.
   bool severed = true;  // True while no process runs on the host. Every call is then refused.
-  bool disturbed = false;  // Whether a fault has hit the host. If so, the errors of its peers count as injected.
+  /// Whether a fault has hit the host. If so, the errors of its peers count as injected.
+  bool disturbed = false;
   std::uint16_t next_port = 0;
   std::vector<SimListener*> listeners;
 
   struct Inbox {
     std::multimap<Time, Datagram> datagrams{};  // The key is the arrival time.
-    Fiber* reader = nullptr;  // The fiber that waits for a datagram.
+    Fiber* reader = nullptr;                    // The fiber that waits for a datagram.
   };
   std::optional<Inbox> inbox{};  // The inbox exists while the process receives datagrams.
 };
@@ -125,7 +126,8 @@ class Internet {
   const RandomSource random_;
   std::vector<std::unique_ptr<Host>> hosts_;
   std::map<std::pair<NodeId, NodeId>, std::unique_ptr<Link>> links_;
-  std::deque<Connection> connections_;  // The elements must never move, because streams hold references to them.
+  /// The elements must never move, because streams hold references to them.
+  std::deque<Connection> connections_;
   std::vector<std::uint32_t> free_slots_;
   std::uint32_t next_serial_ = 1;
   std::vector<std::pair<Hold, HoldRule>> awaited_;

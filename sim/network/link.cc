@@ -20,11 +20,13 @@ Time Link::arrival(Pipe& pipe, Time now, std::uint64_t bytes) {
   Time departs = now;
   if (options.bytes_per_second > 0) {
     __extension__ using Wide = unsigned __int128;
-    const auto busy = static_cast<std::int64_t>(static_cast<Wide>(bytes) * 1'000'000'000u / options.bytes_per_second);
+    const auto busy = static_cast<std::int64_t>(static_cast<Wide>(bytes) * 1'000'000'000u /
+                                                options.bytes_per_second);
     departs = std::max(now, free_at) + Duration(busy);
     free_at = departs;
   }
-  pipe.last_arrival = std::max(pipe.last_arrival, departs + options.latency.sample(pipe.random.latency));
+  pipe.last_arrival =
+      std::max(pipe.last_arrival, departs + options.latency.sample(pipe.random.latency));
   return pipe.last_arrival;
 }
 

@@ -11,7 +11,8 @@
 namespace faultline::sim {
 
 struct Link {
-  Link(NodeId link_from, NodeId link_to, const LinkOptions& link_options, const RandomSource& link_random)
+  Link(NodeId link_from, NodeId link_to, const LinkOptions& link_options,
+       const RandomSource& link_random)
       : from(link_from),
         to(link_to),
         options(link_options),
@@ -37,7 +38,8 @@ struct Link {
   RandomStream small_window;
   RandomStream setup;
   std::uint32_t blocks = 0;  // The number of active partitions and clogs.
-  Time free_at{};  // The time at which the wire becomes free. It is used only if the bandwidth is limited.
+  /// The time at which the wire becomes free. It is used only if the bandwidth is limited.
+  Time free_at{};
   std::uint64_t connections = 0;
 };
 

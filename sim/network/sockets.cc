@@ -22,7 +22,10 @@ std::size_t total_bytes(std::span<const Bytes> pieces) {
 }  // namespace
 
 SimStream::SimStream(Internet& internet, Connection& connection, std::size_t side)
-    : internet_(internet), host_(internet.host(connection.half[side].host)), connection_(connection), side_(side) {}
+    : internet_(internet),
+      host_(internet.host(connection.half[side].host)),
+      connection_(connection),
+      side_(side) {}
 
 SimStream::~SimStream() {
   // After a crash or a kill, the machine's kernel decides what becomes of the connection.
@@ -123,11 +126,13 @@ void SimListener::close() {
 
 Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& local) {
   if (refused(host_)) return Error(Errc::cancelled);
-  if (!internet_.is_own_name(host_, local.host)) return Error(Errc::unreachable, "no local address '" + local.host + "'");
+  if (!internet_.is_own_name(host_, local.host))
+    return Error(Errc::unreachable, "no local address '" + local.host + "'");
   Endpoint bound = local;
   if (bound.port == 0) bound.port = internet_.free_port(host_);
-  const bool taken = std::any_of(host_.listeners.begin(), host_.listeners.end(),
-                                 [&](const SimListener* other) { return other->local().port == bound.port; });
+  const bool taken =
+      std::any_of(host_.listeners.begin(), host_.listeners.end(),
+                  [&](const SimListener* other) { return other->local().port == bound.port; });
   if (taken) return Error(Errc::address_in_use, to_string(bound));
   auto listener = std::make_unique<SimListener>(internet_, host_, bound);
   host_.listeners.push_back(listener.get());
@@ -138,7 +143,8 @@ Result<std::unique_ptr<Listener>> SimNetwork::listen(const Endpoint& local) {
 Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time deadline) {
   if (refused(host_)) return Error(Errc::cancelled);
   const NodeId server = internet_.resolve(host_.id, peer.host);
-  if (server == no_node) return Error(Errc::unreachable, "unknown host '" + peer.host + "'", host_.disturbed);
+  if (server == no_node)
+    return Error(Errc::unreachable, "unknown host '" + peer.host + "'", host_.disturbed);
   Connection& connection = internet_.open_connection(host_, server, peer);
   connection.connector = Fiber::current();
   const Wake wake = park(deadline);
@@ -147,8 +153,10 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
     return std::unique_ptr<Stream>(std::make_unique<SimStream>(internet_, connection, 0));
   }
   Error error(Errc::cancelled);
-  if (wake == Wake::ready) error = Error(connection.failure, to_string(peer), connection.failure_injected);
-  if (wake == Wake::timed_out) error = Error(Errc::timed_out, to_string(peer), internet_.path_is_bad(connection));
+  if (wake == Wake::ready)
+    error = Error(connection.failure, to_string(peer), connection.failure_injected);
+  if (wake == Wake::timed_out)
+    error = Error(Errc::timed_out, to_string(peer), internet_.path_is_bad(connection));
   internet_.abandon(connection);
   return error;
 }
@@ -158,7 +166,8 @@ Result<std::unique_ptr<Stream>> SimNetwork::connect(const Endpoint& peer, Time d
 Result<> SimNetwork::send_datagram(const Datagram& datagram) {
   if (host_.severed) return Error(Errc::cancelled);
   const NodeId receiver = internet_.resolve(host_.id, datagram.peer.host);
-  if (receiver == no_node || host_.names.empty()) return Error(Errc::unreachable, "unknown host '" + datagram.peer.host + "'");
+  if (receiver == no_node || host_.names.empty())
+    return Error(Errc::unreachable, "unknown host '" + datagram.peer.host + "'");
 
   Link& link = internet_.link(host_.id, receiver);
   std::optional<Host::Inbox>& inbox = internet_.host(receiver).inbox;
@@ -166,7 +175,9 @@ Result<> SimNetwork::send_datagram(const Datagram& datagram) {
   if (link.options.stall.numerator != 0 && link.setup.chance(link.options.stall)) return {};
 
   const Time arrival = internet_.kernel().now + link.options.latency.sample(link.setup);
-  inbox->datagrams.emplace(arrival, Datagram{{host_.names.front(), datagram.local_port}, datagram.peer.port, datagram.bytes});
+  inbox->datagrams.emplace(
+      arrival,
+      Datagram{{host_.names.front(), datagram.local_port}, datagram.peer.port, datagram.bytes});
   internet_.kernel().at(arrival, EventKind::datagram_arrives, receiver.value());
   return {};
 }

@@ -1,5 +1,5 @@
-// A node's side of the simulated network: Network, Listener and Stream. They suspend and wake fibers; Internet decides what
-// happens on the wire.
+// A node's side of the simulated network: Network, Listener and Stream. They suspend and wake
+// fibers; Internet decides what happens on the wire.
 #pragma once
 
 #include <deque>
@@ -33,7 +33,8 @@ class SimStream final : public Stream {
 
 class SimListener final : public Listener {
  public:
-  SimListener(Internet& internet, Host& host, Endpoint local) : internet_(internet), host_(host), local_(std::move(local)) {}
+  SimListener(Internet& internet, Host& host, Endpoint local)
+      : internet_(internet), host_(host), local_(std::move(local)) {}
   ~SimListener() override { close(); }
 
   Result<std::unique_ptr<Stream>> accept(Time deadline) override;

@@ -16,7 +16,7 @@ namespace faultline::sim {
 /// One direction of a connection.
 struct Flow {
   std::uint32_t connection = 0;  // The connection's number in the trace.
-  std::uint16_t port = 0;  // The port on which the connection was accepted.
+  std::uint16_t port = 0;        // The port on which the connection was accepted.
   bool to_server = false;
   NodeId from = no_node;
   NodeId to = no_node;

@@ -16,7 +16,8 @@ Flow flow_of(const Connection& connection, std::size_t side) {
 
 }  // namespace
 
-std::size_t Internet::write(Connection& connection, std::size_t side, std::span<const Bytes> pieces) {
+std::size_t Internet::write(Connection& connection, std::size_t side,
+                            std::span<const Bytes> pieces) {
   Pipe& pipe = connection.pipe[side];
   if (side == 0 && !awaited_.empty()) apply_holds(connection, pieces);
 
@@ -40,7 +41,8 @@ std::size_t Internet::write(Connection& connection, std::size_t side, std::span<
     hash = hash_bytes(part, hash);
     left -= part.size();
   }
-  kernel_.record(connection.half[side].host, TraceKind::write, (std::uint64_t{connection.serial} << 32) | count, hash);
+  kernel_.record(connection.half[side].host, TraceKind::write,
+                 (std::uint64_t{connection.serial} << 32) | count, hash);
 
   pipe.written += count;
   Segment segment{.end = pipe.written};
@@ -62,17 +64,20 @@ void Internet::sample_write_faults(Connection& connection, std::size_t side, Seg
     segment.injected = true;
     kernel_.fault(FaultKind::reset, pipe.link->from, pipe.link->to, kernel_.now);
   }
-  if (options.half_open.numerator != 0 && !connection.forgotten && pipe.random.half_open.chance(options.half_open)) {
+  if (options.half_open.numerator != 0 && !connection.forgotten &&
+      pipe.random.half_open.chance(options.half_open)) {
     forget(connection);
   }
 }
 
 void Internet::forget(Connection& connection) {
   connection.forgotten = true;
-  kernel_.fault(FaultKind::half_open, connection.half[0].host, connection.half[1].host, no_deadline);
+  kernel_.fault(FaultKind::half_open, connection.half[0].host, connection.half[1].host,
+                no_deadline);
 }
 
-void Internet::send_segment(Connection& connection, std::size_t side, Segment segment, std::uint64_t bytes) {
+void Internet::send_segment(Connection& connection, std::size_t side, Segment segment,
+                            std::uint64_t bytes) {
   Pipe& pipe = connection.pipe[side];
   segment.arrives = pipe.link->arrival(pipe, kernel_.now, bytes);
   pipe.segments.push(segment);
@@ -84,8 +89,8 @@ void Internet::schedule_delivery(Connection& connection, std::size_t side) {
   const bool is_held_back = pipe.held || pipe.holds > 0;
   if (pipe.delivery_due || is_held_back || pipe.segments.empty() || connection.forgotten) return;
   pipe.delivery_due = true;
-  kernel_.at(pipe.segments.front().arrives, EventKind::deliver, connection.slot * 2 + static_cast<std::uint32_t>(side),
-             connection.generation);
+  kernel_.at(pipe.segments.front().arrives, EventKind::deliver,
+             connection.slot * 2 + static_cast<std::uint32_t>(side), connection.generation);
 }
 
 void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
@@ -121,7 +126,8 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     pipe.segments.pop();
     if (!apply(connection, side, segment)) break;
   }
-  if (pipe.arrived != before) kernel_.record(to.host, TraceKind::deliver, connection.serial, pipe.arrived - before);
+  if (pipe.arrived != before)
+    kernel_.record(to.host, TraceKind::deliver, connection.serial, pipe.arrived - before);
   if (kernel_.tap.on_arrival) kernel_.tap.on_arrival(flow_of(connection, side), pipe.arrived);
 
   schedule_delivery(connection, side);
@@ -207,7 +213,9 @@ void Internet::shut_write(Connection& connection, std::size_t side) {
   Half& half = connection.half[side];
   half.write_shut = true;
   if (Fiber* writer = connection.pipe[side].writer) wake(*writer);
-  send_segment(connection, side, Segment{.end = connection.pipe[side].written, .kind = Segment::Kind::end_of_stream}, 0);
+  send_segment(connection, side,
+               Segment{.end = connection.pipe[side].written, .kind = Segment::Kind::end_of_stream},
+               0);
 }
 
 void Internet::send_reset(Connection& connection, std::size_t side, bool injected) {
@@ -215,8 +223,11 @@ void Internet::send_reset(Connection& connection, std::size_t side, bool injecte
   half.broken = true;
   half.injected = injected;
   clear_pipe(connection.pipe[1 - side]);
-  send_segment(connection, side,
-               Segment{.end = connection.pipe[side].written, .kind = Segment::Kind::reset, .injected = injected}, 0);
+  send_segment(
+      connection, side,
+      Segment{
+          .end = connection.pipe[side].written, .kind = Segment::Kind::reset, .injected = injected},
+      0);
 }
 
 void Internet::abort(Connection& connection, std::size_t side) {
@@ -264,7 +275,8 @@ void Internet::clear_pipe(Pipe& pipe, bool keep_arrived) {
 }
 
 void Internet::release_if_done(Connection& connection) {
-  if (!connection.in_use || connection.connect_events > 0 || connection.connector != nullptr) return;
+  if (!connection.in_use || connection.connect_events > 0 || connection.connector != nullptr)
+    return;
   for (std::size_t side = 0; side < 2; ++side) {
     if (connection.half[side].attached) return;
     const Pipe& pipe = connection.pipe[side];

@@ -38,12 +38,14 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   // be plain text.
   ::setenv("TERM", "dumb", 1);
   ::setenv("NO_COLOR", "1", 1);
-  for (const std::string& variable : command.environment) ::putenv(const_cast<char*>(variable.c_str()));
+  for (const std::string& variable : command.environment)
+    ::putenv(const_cast<char*>(variable.c_str()));
   if (!command.directory.empty() && ::chdir(command.directory.c_str()) != 0) ::_exit(errno);
 
   std::vector<char*> arguments;
   arguments.reserve(command.arguments.size() + 1);
-  for (const std::string& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
+  for (const std::string& argument : command.arguments)
+    arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
 
   last_step();
@@ -53,19 +55,26 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
 
 void normalize_environment() {
   // `./dev run` sets CCACHE_* and NINJA_* for the build that it makes first.
-  constexpr auto prefixes = std::to_array<std::string_view>(
-      {"_=",         "OLDPWD=",        "SHLVL=",          "COLUMNS=",     "LINES=",        "LS_COLORS=",
-       "COLORTERM=", "TERM=",          "TERM_",           "SSH_",         "GPG_TTY=",      "TMUX",
-       "STY=",       "WINDOW=",        "WINDOWID=",       "XDG_SESSION_", "DBUS_SESSION_", "GNOME_TERMINAL_",
-       "VSCODE_",    "INVOCATION_ID=", "JOURNAL_STREAM=", "CCACHE_",      "NINJA_"});
+  constexpr auto prefixes =
+      std::to_array<std::string_view>({"_=",           "OLDPWD=",        "SHLVL=",
+                                       "COLUMNS=",     "LINES=",         "LS_COLORS=",
+                                       "COLORTERM=",   "TERM=",          "TERM_",
+                                       "SSH_",         "GPG_TTY=",       "TMUX",
+                                       "STY=",         "WINDOW=",        "WINDOWID=",
+                                       "XDG_SESSION_", "DBUS_SESSION_",  "GNOME_TERMINAL_",
+                                       "VSCODE_",      "INVOCATION_ID=", "JOURNAL_STREAM=",
+                                       "CCACHE_",      "NINJA_"});
   std::size_t count = 0;
   while (environ[count] != nullptr) ++count;
-  const auto removed = std::ranges::remove_if(std::span(environ, count), [&](std::string_view variable) {
-    return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return variable.starts_with(prefix); });
-  });
+  const auto removed =
+      std::ranges::remove_if(std::span(environ, count), [&](std::string_view variable) {
+        return std::ranges::any_of(
+            prefixes, [&](std::string_view prefix) { return variable.starts_with(prefix); });
+      });
   count -= removed.size();
   environ[count] = nullptr;
-  std::ranges::sort(std::span(environ, count), {}, [](std::string_view variable) { return variable; });
+  std::ranges::sort(std::span(environ, count), {},
+                    [](std::string_view variable) { return variable; });
 }
 
 const char* inherited_value(const std::string& name) { return std::getenv(name.c_str()); }
@@ -73,31 +82,38 @@ const char* inherited_value(const std::string& name) { return std::getenv(name.c
 Result<> find_executable(const Command& command) {
   const std::string& name = command.arguments.front();
   const char* path = inherited_value("PATH");
-  std::istringstream directories(name.find('/') != std::string::npos || path == nullptr ? "." : path);
+  std::istringstream directories(name.find('/') != std::string::npos || path == nullptr ? "."
+                                                                                        : path);
   for (std::string directory; std::getline(directories, directory, ':');) {
-    if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0) return {};
+    if (::access((std::filesystem::path(command.directory) / directory / name).c_str(), X_OK) == 0)
+      return {};
   }
   return cannot_start(command, errno);
 }
 
-std::optional<std::string> directory_with(const std::string& executable, const std::vector<std::string>& patterns) {
+std::optional<std::string> directory_with(const std::string& executable,
+                                          const std::vector<std::string>& patterns) {
   std::vector<std::string> directories;
   if (const char* path = inherited_value("PATH")) {
-    for (const std::string_view directory : list_items(path, ":")) directories.emplace_back(directory);
+    for (const std::string_view directory : list_items(path, ":"))
+      directories.emplace_back(directory);
   }
-  if (const char* prefix = inherited_value("CONDA_PREFIX")) directories.push_back(std::string(prefix) + "/bin");
+  if (const char* prefix = inherited_value("CONDA_PREFIX"))
+    directories.push_back(std::string(prefix) + "/bin");
 
   for (const std::string& pattern : patterns) {
     glob_t found{};
     ::glob(pattern.c_str(), 0, nullptr, &found);
     const std::span paths(found.gl_pathv, found.gl_pathc);
-    std::ranges::sort(paths, [](const char* one, const char* other) { return ::strverscmp(one, other) > 0; });
+    std::ranges::sort(
+        paths, [](const char* one, const char* other) { return ::strverscmp(one, other) > 0; });
     directories.insert(directories.end(), paths.begin(), paths.end());
     ::globfree(&found);
   }
 
   for (const std::string& directory : directories) {
-    if (::access((std::filesystem::path(directory) / executable).c_str(), X_OK) == 0) return directory;
+    if (::access((std::filesystem::path(directory) / executable).c_str(), X_OK) == 0)
+      return directory;
   }
   return std::nullopt;
 }
@@ -105,10 +121,13 @@ std::optional<std::string> directory_with(const std::string& executable, const s
 Error cannot_start(const Command& command, int status) {
   const std::string& name = command.arguments.front();
   std::string remedy = "check the name, and that it is in PATH";
-  if (name.find('/') != std::string::npos) remedy = "check the path, and the interpreter that a script names in its first line";
-  if (name.find(' ') != std::string::npos) remedy = "give each argument as a separate word, or use sh -c '...'";
+  if (name.find('/') != std::string::npos)
+    remedy = "check the path, and the interpreter that a script names in its first line";
+  if (name.find(' ') != std::string::npos)
+    remedy = "give each argument as a separate word, or use sh -c '...'";
   if (status == EACCES) remedy = "make it executable, or name its interpreter first";
-  return {Errc::not_found, "'" + name + "' cannot be started: " + std::strerror(status) + "; " + remedy};
+  return {Errc::not_found,
+          "'" + name + "' cannot be started: " + std::strerror(status) + "; " + remedy};
 }
 
 }  // namespace faultline::sim::process

@@ -7,12 +7,14 @@
 
 namespace faultline::sim::process {
 
-/// Replaces this process, a fresh child, by the command. It reads from /dev/null and writes to the two descriptors.
-/// `last_step` runs just before. If the command cannot be started, the exit status is the value of errno.
+/// Replaces this process, a fresh child, by the command. It reads from /dev/null and writes to the
+/// two descriptors. `last_step` runs just before. If the command cannot be started, the exit status
+/// is the value of errno.
 [[noreturn]] void execute(const Command& command, int output, int errors, void (*last_step)());
 
-/// Removes the variables that differ from one terminal to the next, and sorts the others. Even a variable that a program never
-/// reads moves its stack and its next garbage collection, so a seed would not repeat in another terminal.
+/// Removes the variables that differ from one terminal to the next, and sorts the others. Even a
+/// variable that a program never reads moves its stack and its next garbage collection, so a seed
+/// would not repeat in another terminal.
 void normalize_environment();
 
 /// Returns the value that a program would inherit for this variable, or nullptr.
@@ -24,7 +26,8 @@ Result<> find_executable(const Command& command);
 /// Looks for an executable in PATH, in the active conda environment, and in `patterns` (glob(7)).
 /// Among the matches of a pattern, the highest version is tried first.
 /// Returns: the executable's directory, or nothing if it is not found.
-std::optional<std::string> directory_with(const std::string& executable, const std::vector<std::string>& patterns);
+std::optional<std::string> directory_with(const std::string& executable,
+                                          const std::vector<std::string>& patterns);
 
 /// The error for the user if execute() has ended with `status`.
 Error cannot_start(const Command& command, int status);

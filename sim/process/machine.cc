@@ -9,10 +9,12 @@ namespace {
 
 class SupervisedMachine final : public Machine {
  public:
-  explicit SupervisedMachine(std::shared_ptr<Container> container) : container_(std::move(container)) {}
+  explicit SupervisedMachine(std::shared_ptr<Container> container)
+      : container_(std::move(container)) {}
 
   Result<Exit> run(Env& env, const OnLine& on_line) override {
-    // A world may unwind this fiber after the machine is gone. The container has to outlive its processes.
+    // A world may unwind this fiber after the machine is gone. The container has to outlive its
+    // processes.
     const std::shared_ptr<Container> container = container_;
     const auto supervisor = std::make_shared<Supervisor>(env, *container, on_line, ++starts_);
     running_ = supervisor;
@@ -39,7 +41,9 @@ class SupervisedMachine final : public Machine {
     return {};
   }
 
-  Result<> set_resolvable(bool resolvable) override { return container_->set_resolvable(resolvable); }
+  Result<> set_resolvable(bool resolvable) override {
+    return container_->set_resolvable(resolvable);
+  }
 
   MachineNotes notes() const override {
     MachineNotes notes = container_->notes;

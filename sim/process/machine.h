@@ -1,7 +1,9 @@
-// Machine: runs an unmodified Linux program on a node of the simulated world. This is the public interface of sim/process.
+// Machine: runs an unmodified Linux program on a node of the simulated world. This is the public
+// interface of sim/process.
 //
-//   const auto machine = TRY(Machine::supervised({.command = {{"python3", "app.py"}}, .hosts = {"app-0", "broker-0"}}));
-//   world.add_node("app-0", {"app-0"}, [&](Env& env) { (void)machine->run(env, print_line); });
+//   const auto machine = TRY(Machine::supervised({.command = {{"python3", "app.py"}}, .hosts =
+//   {"app-0", "broker-0"}})); world.add_node("app-0", {"app-0"}, [&](Env& env) {
+//   (void)machine->run(env, print_line); });
 //
 // The program gets its clocks, random bytes and TCP connections from the node's Env, so every fault
 // of the node affects it. Its files last as long as the Machine, and no other program sees them.
@@ -26,7 +28,8 @@ struct Command {
   std::vector<std::string> arguments;  // The first argument is looked up in PATH.
   /// These NAME=VALUE entries override the environment of this process.
   std::vector<std::string> environment{};
-  std::string directory{};  // If this is empty, the command uses the working directory of this process.
+  /// If this is empty, the command uses the working directory of this process.
+  std::string directory{};
 };
 
 /// The paths that a program sees.
@@ -86,30 +89,38 @@ class Machine {
   /// Errors: unsupported, with the remedy, if the host refuses a facility; not_found if the
   /// directory or user does not exist.
   static Result<std::unique_ptr<Machine>> supervised(MachineOptions options);
-  /// A machine whose program is an ordinary child of this process. It isolates neither the network nor files, and its runs do not
-  /// repeat. Errors: address_in_use.
+  /// A machine whose program is an ordinary child of this process. It isolates neither the network
+  /// nor files, and its runs do not repeat. Errors: address_in_use.
   static Result<std::unique_ptr<Machine>> in_real_time(MachineOptions options);
 
   virtual ~Machine() = default;
 
-  /// Starts the program, and returns when its first process has ended. Its other processes are killed then, and also when the
-  /// node is killed. Requires: called from a fiber of the node, and not twice at a time.
-  /// Errors: not_found: it cannot be started; unsupported: its wait cannot be simulated; timed_out: it computes without end.
+  /// Starts the program, and returns when its first process has ended. Its other processes are
+  /// killed then, and also when the node is killed. Requires: called from a fiber of the node, and
+  /// not twice at a time.
+  /// Errors: not_found: it cannot be started; unsupported: its wait cannot be simulated; timed_out:
+  /// it computes without end.
   virtual Result<Exit> run(Env& env, const OnLine& on_line) = 0;
-  /// Runs another command among the program's files, as `docker exec` does. Its variables are added to the program's. It may run
-  /// beside the program and on another node, unless the machine has a disk. Errors: as run(); unsupported in real time.
+  /// Runs another command among the program's files, as `docker exec` does. Its variables are added
+  /// to the program's. It may run beside the program and on another node, unless the machine has a
+  /// disk. Errors: as run(); unsupported in real time.
   virtual Result<Exit> exec(Env& /*env*/, const Command& /*command*/, const OnLine& /*on_line*/) {
     return Error(Errc::unsupported, "in real time no other command runs beside the program");
   }
 
-  /// Removes a file that the program has written into `shared_directory`. Returns: its first bytes; nothing if there is none.
-  virtual std::string take_file(const std::string& /*name*/, std::size_t /*bytes_max*/) { return {}; }
+  /// Removes a file that the program has written into `shared_directory`. Returns: its first bytes;
+  /// nothing if there is none.
+  virtual std::string take_file(const std::string& /*name*/, std::size_t /*bytes_max*/) {
+    return {};
+  }
 
   /// Sends SIGTERM to the program's first process, if it runs.
   virtual void terminate() = 0;
   /// The next start finds none of the files that earlier ones have written, as in a new container.
   /// Errors: unsupported in real time; as supervised().
-  virtual Result<> erase_files() { return Error(Errc::unsupported, "in real time the program has the machine's own files"); }
+  virtual Result<> erase_files() {
+    return Error(Errc::unsupported, "in real time the program has the machine's own files");
+  }
   /// Sets whether the program can resolve the names of the other hosts. Errors: unsupported in real
   /// time; io_error.
   virtual Result<> set_resolvable(bool /*resolvable*/) {

@@ -26,8 +26,10 @@ constexpr Duration real_time_step = 2ms;
 constexpr Duration pause_noticed_after = 20ms;
 
 Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
-  sockaddr_in address{
-      .sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(INADDR_LOOPBACK)}, .sin_zero = {}};
+  sockaddr_in address{.sin_family = AF_INET,
+                      .sin_port = htons(endpoint.port),
+                      .sin_addr = {htonl(INADDR_LOOPBACK)},
+                      .sin_zero = {}};
   ::inet_pton(AF_INET, endpoint.host.c_str(), &address.sin_addr);
   Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   constexpr int on = 1;
@@ -37,24 +39,31 @@ Result<Descriptor> listen_on_loopback(const Endpoint& endpoint) {
       ::listen(listener.number(), 64) == 0)
     return listener;
   return Error(Errc::address_in_use,
-               fmt::format("cannot listen on {}: {}. Stop the server that has this port: in real time the program "
-                           "would reach it, and write into it",
+               fmt::format("cannot listen on {}: {}. Stop the server that has this port: in real "
+                           "time the program would reach it, and write into it",
                            to_string(endpoint), std::strerror(errno)));
 }
 
 // A client that tries the IPv6 address of localhost first must find no server there either.
 bool is_taken_on_ipv6(std::uint16_t port) {
-  const sockaddr_in6 address{
-      .sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_flowinfo = 0, .sin6_addr = in6addr_loopback, .sin6_scope_id = 0};
+  const sockaddr_in6 address{.sin6_family = AF_INET6,
+                             .sin6_port = htons(port),
+                             .sin6_flowinfo = 0,
+                             .sin6_addr = in6addr_loopback,
+                             .sin6_scope_id = 0};
   const Descriptor socket(::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  return socket && ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+  return socket &&
+         ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
+             0 &&
          errno == EADDRINUSE;
 }
 
-/// The process group of one start. A second child kills the group as soon as this process closes a pipe, or dies.
+/// The process group of one start. A second child kills the group as soon as this process closes a
+/// pipe, or dies.
 class ProcessGroup {
  public:
-  ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors) : leader_(::fork()) {
+  ProcessGroup(const Command& command, const Terminal& output, const Terminal& errors)
+      : leader_(::fork()) {
     if (leader_ == 0) execute(command, output.slave.number(), errors.slave.number(), [] {});
     int ends[2];
     if (leader_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0) return;
@@ -83,14 +92,17 @@ class ProcessGroup {
   bool has_started() const { return watcher_ > 0; }
   void signal_leader(int signal) const { ::kill(leader_, signal); }
   void signal_all(int signal) const {
-    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);  // If the leader has not created its group yet, signal only the leader.
+    // If the leader has not created its group yet, signal only the leader.
+    if (leader_ > 0 && ::kill(-leader_, signal) != 0) signal_leader(signal);
   }
   /// The leader stays a zombie, so that no other process gets its id.
   std::optional<Exit> exit() const {
     siginfo_t end{};
-    if (::waitid(P_PID, static_cast<id_t>(leader_), &end, WEXITED | WNOHANG | WNOWAIT) != 0 || end.si_pid == 0)
+    if (::waitid(P_PID, static_cast<id_t>(leader_), &end, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+        end.si_pid == 0)
       return std::nullopt;
-    return end.si_code == CLD_EXITED ? Exit{.status = end.si_status} : Exit{.signal = end.si_status};
+    return end.si_code == CLD_EXITED ? Exit{.status = end.si_status}
+                                     : Exit{.signal = end.si_status};
   }
 
  private:
@@ -109,8 +121,10 @@ void read_lines(const Terminal& terminal, LineBuffer& lines) {
 }
 
 void forward(Env& env, Relay& relay, Descriptor connection, const Endpoint& peer) {
-  relay.spawn([&env, &relay, peer, socket = std::make_shared<RelayedSocket>(RelayedSocket{std::move(connection)})] {
-    if (const Result<std::unique_ptr<Stream>> stream = env.network.connect(peer, env.clock.now() + connect_timeout))
+  relay.spawn([&env, &relay, peer,
+               socket = std::make_shared<RelayedSocket>(RelayedSocket{std::move(connection)})] {
+    if (const Result<std::unique_ptr<Stream>> stream =
+            env.network.connect(peer, env.clock.now() + connect_timeout))
       relay.carry(*socket, **stream);
   });
 }
@@ -131,7 +145,8 @@ class RealTimeMachine final : public Machine {
     Relay relay(env, changed);
 
     const auto group = std::make_shared<ProcessGroup>(options_.command, output, errors);
-    if (!group->has_started()) return Error(Errc::resource_exhausted, "no process could be made for the program");
+    if (!group->has_started())
+      return Error(Errc::resource_exhausted, "no process could be made for the program");
     running_ = group;
 
     for (std::optional<Exit> exit; !exit;) {
@@ -141,7 +156,8 @@ class RealTimeMachine final : public Machine {
       read_lines(errors, error_lines);
 
       for (std::size_t i = 0; i < listeners_.size(); ++i) {
-        while (Descriptor accepted{::accept4(listeners_[i].number(), nullptr, nullptr, SOCK_CLOEXEC)})
+        while (
+            Descriptor accepted{::accept4(listeners_[i].number(), nullptr, nullptr, SOCK_CLOEXEC)})
           forward(env, relay, std::move(accepted), options_.served[i]);
       }
 
@@ -162,10 +178,12 @@ class RealTimeMachine final : public Machine {
   }
 
   void keep_pace(Env& env) override {
-    for (auto due = std::chrono::steady_clock::now(); sleep_until(env.clock.now() + real_time_step);) {
+    for (auto due = std::chrono::steady_clock::now();
+         sleep_until(env.clock.now() + real_time_step);) {
       std::this_thread::sleep_until(due += real_time_step);
       missed_ += real_time_step;
-      if (const std::shared_ptr<ProcessGroup> group = running_.lock(); group && missed_ == pause_noticed_after)
+      if (const std::shared_ptr<ProcessGroup> group = running_.lock();
+          group && missed_ == pause_noticed_after)
         group->signal_all(SIGSTOP);
     }
   }
@@ -185,9 +203,11 @@ Result<std::unique_ptr<Machine>> Machine::in_real_time(MachineOptions options) {
     listeners.push_back(TRY(listen_on_loopback(endpoint)));
     if (endpoint.host == "localhost" && is_taken_on_ipv6(endpoint.port))
       return Error(Errc::address_in_use,
-                   fmt::format("a server listens on [::1]:{}. Stop it: the program would reach it", endpoint.port));
+                   fmt::format("a server listens on [::1]:{}. Stop it: the program would reach it",
+                               endpoint.port));
   }
-  return std::unique_ptr<Machine>(std::make_unique<RealTimeMachine>(std::move(options), std::move(listeners)));
+  return std::unique_ptr<Machine>(
+      std::make_unique<RealTimeMachine>(std::move(options), std::move(listeners)));
 }
 
 }  // namespace faultline::sim::process

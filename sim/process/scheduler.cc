@@ -13,19 +13,22 @@ namespace {
 constexpr std::int64_t calls_per_step = 5000;
 constexpr std::int64_t clock_reads_per_step = 100;
 constexpr Ratio preemption{1, 4};
-// While other threads are busy, a wait for an object that the supervisor cannot see is retried after this many of their calls.
+// While other threads are busy, a wait for an object that the supervisor cannot see is retried
+// after this many of their calls.
 constexpr std::uint64_t resumes_per_retry = 64;
 // A thread that keeps signalling itself lets the others run after this many turns.
 constexpr int signalled_turns_max = 16;
 
 bool takes_signal(const Thread& thread, SignalSet pending, const Wait& wait) {
   if (pending == 0 || wait.result) return false;
-  const SignalSet unblocked = pending & ~(wait.signal_mask ? *wait.signal_mask : thread.tracee.blocked_signals());
+  const SignalSet unblocked =
+      pending & ~(wait.signal_mask ? *wait.signal_mask : thread.tracee.blocked_signals());
   return unblocked != 0 && (unblocked & ~thread.tracee.ignored_signals()) != 0;
 }
 
 std::optional<long> progress_or(const Thread& thread, std::optional<long> result) {
-  return thread.call && thread.call->progress > 0 ? static_cast<long>(thread.call->progress) : result;
+  return thread.call && thread.call->progress > 0 ? static_cast<long>(thread.call->progress)
+                                                  : result;
 }
 
 }  // namespace
@@ -52,16 +55,18 @@ timeval timeval_of(Duration duration) {
 }
 
 Time deadline_after(const Thread& thread, Duration timeout) {
-  return timeout <= Duration{} ? thread.call->began : after(thread.call->began, std::max(timeout, timer_slack));
+  return timeout <= Duration{} ? thread.call->began
+                               : after(thread.call->began, std::max(timeout, timer_slack));
 }
 
 Duration Scheduler::reading_of(clockid_t clock) const {
-  const bool is_wall =
-      clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+  const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
+                       clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
   return is_wall ? wall() : monotonic();
 }
 
-Timeout Scheduler::timeout_at(const Thread& thread, Address address, std::optional<clockid_t> clock) const {
+Timeout Scheduler::timeout_at(const Thread& thread, Address address,
+                              std::optional<clockid_t> clock) const {
   if (address == 0) return {};
   const std::optional<timespec> given = thread.tracee.get<timespec>(address);
   if (!given) return {-EFAULT};
@@ -129,7 +134,8 @@ Thread* Scheduler::random_ready_thread() {
 }
 
 std::optional<Outcome> Scheduler::begin_wait(Thread& thread, Wait wait) {
-  if (wait.signal_mask) thread.is_signalled = takes_signal(thread, thread.tracee.pending_signals(), wait);
+  if (wait.signal_mask)
+    thread.is_signalled = takes_signal(thread, thread.tracee.pending_signals(), wait);
   if (thread.is_signalled && !wait.result) {
     if (const std::optional<long> result = progress_or(thread, wait.on_signal)) return *result;
     thread.tracee.rewind();
@@ -167,13 +173,16 @@ void Scheduler::wake_parents() {
 
 void Scheduler::wake_retries(std::uint64_t resumes_min) {
   for (Thread& thread : threads) {
-    if (thread.wait.until == Wait::Until::others_ran && resumes_ - thread.resumes_before >= resumes_min) wake(thread);
+    if (thread.wait.until == Wait::Until::others_ran &&
+        resumes_ - thread.resumes_before >= resumes_min)
+      wake(thread);
   }
 }
 
 void Scheduler::add_waits(std::vector<pollfd>& files) const {
   for (const Thread& thread : threads) {
-    for (const FileWait& wait : thread.wait.files) files.push_back({wait.file.number(), wait.events, 0});
+    for (const FileWait& wait : thread.wait.files)
+      files.push_back({wait.file.number(), wait.events, 0});
   }
 }
 
@@ -181,7 +190,8 @@ void Scheduler::wake_by_files(std::span<const pollfd> files) {
   for (Thread& thread : threads) {
     const std::span<const pollfd> own = files.first(thread.wait.files.size());
     files = files.subspan(own.size());
-    if (std::ranges::any_of(own, [](const pollfd& file) { return file.revents != 0; })) wake(thread);
+    if (std::ranges::any_of(own, [](const pollfd& file) { return file.revents != 0; }))
+      wake(thread);
   }
 }
 
@@ -212,9 +222,11 @@ void Scheduler::wake_by_signals() {
     }
 
     const bool can_run = thread.state == ready || thread.state == waiting;
-    const bool is_chosen = can_run && !expects_signals_ && takes_signal(thread, pending, thread.wait);
+    const bool is_chosen =
+        can_run && !expects_signals_ && takes_signal(thread, pending, thread.wait);
     if (is_chosen) thread.is_signalled = expects_signals_ = true;
-    if (thread.state == waiting && (is_chosen || (pending & thread.wait.awaited_signals) != 0)) wake(thread);
+    if (thread.state == waiting && (is_chosen || (pending & thread.wait.awaited_signals) != 0))
+      wake(thread);
   }
 }
 

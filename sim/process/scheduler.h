@@ -1,7 +1,8 @@
-// Scheduler: the threads of one start of a program, their waits, and the program's clocks. All handlers of calls share it.
+// Scheduler: the threads of one start of a program, their waits, and the program's clocks. All
+// handlers of calls share it.
 //
-// One thread runs at a time, and the seed chooses it. A waiting thread stays stopped at the beginning of its call, so no thread
-// ever blocks in the kernel.
+// One thread runs at a time, and the seed chooses it. A waiting thread stays stopped at the
+// beginning of its call, so no thread ever blocks in the kernel.
 #pragma once
 
 #include <ctime>
@@ -37,7 +38,8 @@ struct Timeout {
 
 class Scheduler {
  public:
-  Scheduler(Env& env, const Descriptor& vdso_file, RandomStream schedule) : env_(env), vdso_(vdso_file), schedule_(schedule) {}
+  Scheduler(Env& env, const Descriptor& vdso_file, RandomStream schedule)
+      : env_(env), vdso_(vdso_file), schedule_(schedule) {}
 
   // --- Time. The program's clock runs a little ahead of the node's while the program works. ---
 
@@ -49,7 +51,8 @@ class Scheduler {
   Duration reading_of(clockid_t clock) const;
   /// Reads a struct timespec, if the pointer is not null. With `clock` the value is an absolute
   /// time on that clock, and otherwise a duration.
-  Timeout timeout_at(const Thread& thread, Address address, std::optional<clockid_t> clock = std::nullopt) const;
+  Timeout timeout_at(const Thread& thread, Address address,
+                     std::optional<clockid_t> clock = std::nullopt) const;
   /// Catches up with the node's clocks.
   void read_clocks();
   /// Charges a read of the cycle counter, which runs at 1 GHz.
@@ -73,13 +76,15 @@ class Scheduler {
 
   // --- Waits. ---
 
-  /// Returns: the outcome of the call if a signal or its deadline ends the wait at once. Otherwise the thread waits.
+  /// Returns: the outcome of the call if a signal or its deadline ends the wait at once. Otherwise
+  /// the thread waits.
   std::optional<Outcome> begin_wait(Thread& thread, Wait wait);
   /// Wakes the thread. Its call returns `result` if one is given. Otherwise the call's handler runs
   /// again.
   static void wake(Thread& thread, std::optional<long> result = std::nullopt);
   void wake_parents();
-  /// Appends the files for which threads wait. wake_by_files() takes the same entries after a poll().
+  /// Appends the files for which threads wait. wake_by_files() takes the same entries after a
+  /// poll().
   void add_waits(std::vector<pollfd>& files) const;
   void wake_by_files(std::span<const pollfd> files);
   void wake_by_time();
@@ -101,7 +106,8 @@ class Scheduler {
   std::optional<Result<Exit>> end;
 
  private:
-  /// The offset of the program's monotonic clock from the node's. Libraries assume that a machine has been up for a while.
+  /// The offset of the program's monotonic clock from the node's. Libraries assume that a machine
+  /// has been up for a while.
   static constexpr Duration uptime = 24h;
 
   Thread* random_ready_thread();

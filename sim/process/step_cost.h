@@ -1,9 +1,10 @@
 // StepCost computes how much simulated time a program's work takes. It counts steps, and never
 // measures real time.
 //
-// A step is a system call that deals with another thread or with the world. While the program gets work done, a step costs about
-// what it costs on Linux. But a program may also poll without rest until an outage of minutes is over, and no machine can run
-// that step by step. So steps that achieve nothing cost more and more.
+// A step is a system call that deals with another thread or with the world. While the program gets
+// work done, a step costs about what it costs on Linux. But a program may also poll without rest
+// until an outage of minutes is over, and no machine can run that step by step. So steps that
+// achieve nothing cost more and more.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +18,8 @@ class StepCost {
  public:
   /// Counts a step. Returns: its time.
   Duration next() {
-    const std::int64_t surplus = std::max({++polls_ - free_polls, ++steps_ - free_steps, std::int64_t{0}});
+    const std::int64_t surplus =
+        std::max({++polls_ - free_polls, ++steps_ - free_steps, std::int64_t{0}});
     return std::min(time_min + surplus / steps_per_microsecond * 1us, time_max);
   }
 
@@ -25,8 +27,9 @@ class StepCost {
   /// step.
   /// librdkafka waits in that way for the last millisecond of each timeout.
   Duration next_clock_loop() {
-    clock_loop_time_ =
-        steps_ == last_clock_step_ + 1 ? std::min(4 * clock_loop_time_ + time_min, clock_loop_time_max) : Duration{};
+    clock_loop_time_ = steps_ == last_clock_step_ + 1
+                           ? std::min(4 * clock_loop_time_ + time_min, clock_loop_time_max)
+                           : Duration{};
     last_clock_step_ = steps_;
     return clock_loop_time_;
   }

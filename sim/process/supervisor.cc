@@ -11,13 +11,14 @@
 namespace faultline::sim::process {
 namespace {
 
-// The program's clock runs ahead of the node's while it works. Beyond this lead, the world catches up.
+// The program's clock runs ahead of the node's while it works. Beyond this lead, the world catches
+// up.
 constexpr Duration lead_max = 100us;
 // This delay lets data that the program wrote just before its exit leave the machine.
 constexpr Duration linger_time = 1ms;
 
-// librdkafka may wake up each millisecond for the whole of an outage. Once the network has been silent for this long, the timers
-// of such a program fire late, as on a busy machine.
+// librdkafka may wake up each millisecond for the whole of an outage. Once the network has been
+// silent for this long, the timers of such a program fire late, as on a busy machine.
 constexpr Duration silence_min = 4s;
 constexpr Duration polling_interval = 10ms;
 
@@ -26,8 +27,10 @@ constexpr Duration polling_interval = 10ms;
 Supervisor::Supervisor(Env& env, Container& container, const OnLine& on_line, std::uint64_t start)
     : env_(env),
       container_(container),
-      scheduler_(env, container.vdso_file(), env.random.child(std::to_string(start)).stream("threads")),
-      handlers_{env, container, scheduler_, changed_, on_line, env.random.child(std::to_string(start)).stream("entropy")} {}
+      scheduler_(env, container.vdso_file(),
+                 env.random.child(std::to_string(start)).stream("threads")),
+      handlers_{env,      container, scheduler_,
+                changed_, on_line,   env.random.child(std::to_string(start)).stream("entropy")} {}
 
 Supervisor::~Supervisor() noexcept(false) { handlers_.processes.kill_all(); }
 
@@ -55,7 +58,8 @@ Result<Exit> Supervisor::run_to_end(const Command* other) {
   while (!scheduler_.end) {
     scheduler_.read_clocks();
     const bool has_fired = handlers_.timers.fire();
-    // Signals come first, because a poll by the supervisor would clear the event of a signalfd in an epoll set.
+    // Signals come first, because a poll by the supervisor would clear the event of a signalfd in
+    // an epoll set.
     scheduler_.wake_by_signals();
     if (may_files_be_ready || has_fired) poll_files();
     scheduler_.wake_by_time();
@@ -120,8 +124,10 @@ void Supervisor::run_turn(Thread& thread) {
 
 // Returns: whether the thread goes on in this turn.
 bool Supervisor::serve_call(Thread& thread) {
-  std::optional<Outcome> outcome = thread.call->result ? Outcome(*thread.call->result) : dispatch(thread);
-  if (Wait* wait = std::get_if<Wait>(&*outcome)) outcome = scheduler_.begin_wait(thread, std::move(*wait));
+  std::optional<Outcome> outcome =
+      thread.call->result ? Outcome(*thread.call->result) : dispatch(thread);
+  if (Wait* wait = std::get_if<Wait>(&*outcome))
+    outcome = scheduler_.begin_wait(thread, std::move(*wait));
   if (!outcome || scheduler_.end || thread.state != Thread::State::ready) return false;
 
   if (std::holds_alternative<Native>(*outcome)) {
@@ -148,7 +154,8 @@ Outcome Supervisor::dispatch(Thread& thread) {
 
 void Supervisor::run_to_next_stop(Thread& thread) {
   Processes& processes = handlers_.processes;
-  const bool may_end_siblings = thread.signal != 0 || (thread.call && thread.call->may_end_siblings);
+  const bool may_end_siblings =
+      thread.signal != 0 || (thread.call && thread.call->may_end_siblings);
   thread.call.reset();
   thread.is_signalled = false;
   scheduler_.count_resume();
@@ -173,7 +180,8 @@ void Supervisor::run_to_next_stop(Thread& thread) {
   }
 
   const auto counter = static_cast<std::uint64_t>(scheduler_.monotonic().count());
-  if (signal == SIGSEGV && thread.tracee.emulate_counter_read(counter)) return scheduler_.charge_clock_read();
+  if (signal == SIGSEGV && thread.tracee.emulate_counter_read(counter))
+    return scheduler_.charge_clock_read();
   thread.signal = signal;
 }
 

@@ -1,8 +1,9 @@
 // A Supervisor runs one start of a program, from its first instruction to its exit.
 //
-// It gives turns to the threads. A thread runs until a system call that the filter does not pass, and the row of that call in
-// calls/call_table.cc names its handler. When all threads wait, the supervisor's fiber waits in virtual time. The models are
-// Shadow, Hermit and DetTrace (Navarro Leija et al., ASPLOS 2020).
+// It gives turns to the threads. A thread runs until a system call that the filter does not pass,
+// and the row of that call in calls/call_table.cc names its handler. When all threads wait, the
+// supervisor's fiber waits in virtual time. The models are Shadow, Hermit and DetTrace (Navarro
+// Leija et al., ASPLOS 2020).
 #pragma once
 
 #include "runtime/env.h"

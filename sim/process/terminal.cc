@@ -17,7 +17,9 @@ Result<Terminal> Terminal::open() {
     terminal.slave = Descriptor(::ioctl(terminal.master.number(), TIOCGPTPEER, flags));
   struct stat status{};
   if (::fstat(terminal.slave.number(), &status) != 0)
-    return Error(Errc::unsupported, "there is no pseudo-terminal for the program's output; check that /dev/pts is mounted");
+    return Error(
+        Errc::unsupported,
+        "there is no pseudo-terminal for the program's output; check that /dev/pts is mounted");
   terminal.device = status.st_rdev;
   return terminal;
 }

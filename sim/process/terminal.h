@@ -1,5 +1,5 @@
-// Terminal: one of the two outputs of a program. It is a pseudo-terminal, because runtimes buffer what they write to a pipe, and
-// a kill would lose those lines.
+// Terminal: one of the two outputs of a program. It is a pseudo-terminal, because runtimes buffer
+// what they write to a pipe, and a kill would lose those lines.
 #pragma once
 
 #include <sys/types.h>

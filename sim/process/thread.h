@@ -22,9 +22,11 @@ namespace faultline::sim::process {
 struct Thread;
 
 struct Process {
-  explicit Process(pid_t process) : id(process), handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0))) {}
+  explicit Process(pid_t process)
+      : id(process), handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0))) {}
 
-  /// Returns: a descriptor of the supervisor for the same open file; none if the number is not open.
+  /// Returns: a descriptor of the supervisor for the same open file; none if the number is not
+  /// open.
   Descriptor borrow(long number) const {
     return Descriptor(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.number(), number, 0)));
   }
@@ -32,7 +34,7 @@ struct Process {
 
   const pid_t id;
   const Descriptor handle;  // The pidfd of the process.
-  Address vdso = 0;  // The address is 0 until the process has executed the command.
+  Address vdso = 0;         // The address is 0 until the process has executed the command.
   /// The parent thread that waits until this process executes a program or ends.
   Thread* vfork_parent = nullptr;
   SignalSet signalfd_signals = 0;  // The signals for which the process may have a signalfd.
@@ -58,11 +60,13 @@ struct Wait {
   enum class Until : std::uint8_t {
     nothing_else,
     child_changes,  // Any thread or process has ended, stopped or continued.
-    others_ran,     // The supervisor cannot see the object, such as a lock. Only another thread can change it.
+    // The supervisor cannot see the object, such as a lock. Only another thread can change it.
+    others_ran,
   };
 
   Time deadline = no_deadline;
-  std::optional<long> on_timeout{};  // The call's result after a timeout. If this is unset, the handler runs again.
+  /// The call's result after a timeout. If this is unset, the handler runs again.
+  std::optional<long> on_timeout{};
   /// If empty, the kernel executes the call, and interrupts it as Linux does.
   std::optional<long> on_signal{};
   std::vector<FileWait> files{};
@@ -86,7 +90,8 @@ using Outcome = std::variant<long, Native, Finished, Wait>;
 struct Call {
   Time began{};
   bool has_waited = false;
-  std::size_t progress = 0;      // The call returns this count if a timeout, a signal or an error ends it.
+  /// The call returns this count if a timeout, a signal or an error ends it.
+  std::size_t progress = 0;
   std::optional<long> result{};  // If set, the handler does not run again.
   bool may_end_siblings = false;
 
@@ -98,20 +103,21 @@ struct Call {
 struct Thread {
   enum class State : std::uint8_t { ready, waiting, in_vfork, stopped, ended };
 
-  Thread(pid_t id, std::shared_ptr<Process> of_process) : tracee(id), process(std::move(of_process)) {}
+  Thread(pid_t id, std::shared_ptr<Process> of_process)
+      : tracee(id), process(std::move(of_process)) {}
   bool is_leader() const { return tracee.id() == process->id; }
 
   Tracee tracee;
   const std::shared_ptr<Process> process;
   State state = State::ready;
   Address cleared_at_exit = 0;  // set_tid_address(2)
-  int signal = 0;               // The signal that stopped the thread. It is delivered when the thread runs next.
-  bool is_signalled = false;    // The thread will take a pending signal as soon as it runs.
+  int signal = 0;  // The signal that stopped the thread. It is delivered when the thread runs next.
+  bool is_signalled = false;  // The thread will take a pending signal as soon as it runs.
   int spins = 0;  // The number of times that the thread was preempted since its last call.
   Duration processor_time{};
 
-  std::optional<Call> call;  // The call at which the thread has stopped.
-  Wait wait;  // This is empty unless the thread is waiting.
+  std::optional<Call> call;          // The call at which the thread has stopped.
+  Wait wait;                         // This is empty unless the thread is waiting.
   std::uint64_t resumes_before = 0;  // The resume count of all threads when the wait began.
 };
 

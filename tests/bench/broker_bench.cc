@@ -33,7 +33,7 @@ Result<double> cost_of(pid_t pid, Work&& work) {
   return after - before;
 }
 
-// -- Processor time per gigabyte ------------------------------------------------------------------------------------------------
+// -- Processor time per gigabyte ------------------------------------------------------------------
 
 struct Transfer {
   std::string name;
@@ -43,14 +43,20 @@ struct Transfer {
   double produce_goal;  // The goal in CPU seconds per GB, or zero for no goal.
   double consume_goal;  // If this is zero, the data is not consumed.
   double raws;  // The goal as a maximum multiple of the raw server's cost, or zero for no goal.
-  std::size_t bytes;  // The number of bytes to measure, after a warm-up with a quarter as many. It is smaller for disk-bound transfers.
+  // The number of bytes to measure, after a warm-up with a quarter as many. It is smaller for
+  // disk-bound transfers.
+  std::size_t bytes;
 };
 
 const std::array transfers{
-    Transfer{"64 KiB batches of 1 KiB", 64 * kib, kib, Durability::page_cache, 0.40, 0.20, 2, 256'000'000},
-    Transfer{"16 KiB batches of 1 KiB", 16 * kib, kib, Durability::page_cache, 0.85, 0.35, 2, 256'000'000},
-    Transfer{"64 KiB batches of 100 B", 64 * kib, 100, Durability::page_cache, 0, 0, 0, 128'000'000},
-    Transfer{"64 KiB batches of 1 KiB, synced", 64 * kib, kib, Durability::synced, 0, 0, 0, 32'000'000},
+    Transfer{"64 KiB batches of 1 KiB", 64 * kib, kib, Durability::page_cache, 0.40, 0.20, 2,
+             256'000'000},
+    Transfer{"16 KiB batches of 1 KiB", 16 * kib, kib, Durability::page_cache, 0.85, 0.35, 2,
+             256'000'000},
+    Transfer{"64 KiB batches of 100 B", 64 * kib, 100, Durability::page_cache, 0, 0, 0,
+             128'000'000},
+    Transfer{"64 KiB batches of 1 KiB, synced", 64 * kib, kib, Durability::synced, 0, 0, 0,
+             32'000'000},
 };
 
 struct TransferSamples {
@@ -60,31 +66,37 @@ struct TransferSamples {
   Samples raw_consume;
 };
 
-Result<> measure_transfer(const Transfer& transfer, const BrokerProcess& broker, const RawServer& raw, TransferSamples& samples) {
+Result<> measure_transfer(const Transfer& transfer, const BrokerProcess& broker,
+                          const RawServer& raw, TransferSamples& samples) {
   const Batch batch = make_batch(transfer.batch_bytes, transfer.record_bytes);
   const std::size_t bytes = batch.bytes.size();
   const std::size_t count = transfer.bytes / bytes;
   const std::size_t warm_up = count / 4;
   const double gigabytes = static_cast<double>(count * bytes) / 1e9;
-  const RawOrder order = transfer.durability == Durability::synced ? RawOrder::write_and_sync : RawOrder::write;
+  const RawOrder order =
+      transfer.durability == Durability::synced ? RawOrder::write_and_sync : RawOrder::write;
 
   KafkaLoad client = TRY(KafkaLoad::connect(broker.port()));
   RawClient raw_client = TRY(RawClient::connect(raw));
-  const std::string topic =
-      "bytes-" + std::to_string(bytes) + "-" + std::to_string(batch.records) + "-" + std::to_string(static_cast<int>(order));
+  const std::string topic = "bytes-" + std::to_string(bytes) + "-" + std::to_string(batch.records) +
+                            "-" + std::to_string(static_cast<int>(order));
   TRY(client.create_topic(topic, transfer.durability));
   TRY(client.produce(topic, batch, warm_up, in_flight));
   TRY(raw_client.write(batch.bytes, order, warm_up, in_flight));
-  const double produced = TRY(cost_of(broker.pid(), [&] { return client.produce(topic, batch, count, in_flight); }));
-  const double raw_produced = TRY(cost_of(raw.pid(), [&] { return raw_client.write(batch.bytes, order, count, in_flight); }));
+  const double produced =
+      TRY(cost_of(broker.pid(), [&] { return client.produce(topic, batch, count, in_flight); }));
+  const double raw_produced = TRY(
+      cost_of(raw.pid(), [&] { return raw_client.write(batch.bytes, order, count, in_flight); }));
   samples.produce.push_back(produced / gigabytes);
   samples.raw_produce.push_back(raw_produced / gigabytes);
   if (transfer.consume_goal == 0) return {};
 
   TRY(client.consume(topic, batch, 0, warm_up, in_flight));
   TRY(raw_client.read(0, bytes, warm_up, in_flight));
-  const double consumed = TRY(cost_of(broker.pid(), [&] { return client.consume(topic, batch, warm_up, count, in_flight); }));
-  const double raw_consumed = TRY(cost_of(raw.pid(), [&] { return raw_client.read(warm_up * bytes, bytes, count, in_flight); }));
+  const double consumed = TRY(cost_of(
+      broker.pid(), [&] { return client.consume(topic, batch, warm_up, count, in_flight); }));
+  const double raw_consumed = TRY(cost_of(
+      raw.pid(), [&] { return raw_client.read(warm_up * bytes, bytes, count, in_flight); }));
   samples.consume.push_back(consumed / gigabytes);
   samples.raw_consume.push_back(raw_consumed / gigabytes);
   return {};
@@ -104,30 +116,35 @@ Result<BrokerProcess> start_and_look(AtRest& at_rest) {
   return broker;
 }
 
-Result<> measure_transfers(const std::function<void(std::string_view)>& progress, BenchResult& result) {
+Result<> measure_transfers(const std::function<void(std::string_view)>& progress,
+                           BenchResult& result) {
   AtRest at_rest;
   std::array<TransferSamples, transfers.size()> samples;
   for (std::size_t round = 0; round < rounds; ++round) {
-    progress("processor time per gigabyte, round " + std::to_string(round + 1) + " of " + std::to_string(rounds));
+    progress("processor time per gigabyte, round " + std::to_string(round + 1) + " of " +
+             std::to_string(rounds));
     BrokerProcess broker = TRY(start_and_look(at_rest));
     const RawServer raw = TRY(RawServer::start());
-    for (std::size_t i = 0; i < transfers.size(); ++i) TRY(measure_transfer(transfers[i], broker, raw, samples[i]));
+    for (std::size_t i = 0; i < transfers.size(); ++i)
+      TRY(measure_transfer(transfers[i], broker, raw, samples[i]));
     TRY(broker.stop());
   }
   for (std::size_t i = 0; i < transfers.size(); ++i) {
     const Transfer& transfer = transfers[i];
-    result.metrics.push_back({"produce, " + transfer.name, median(samples[i].produce), "CPU s/GB", 0, transfer.produce_goal,
-                              median(samples[i].raw_produce), transfer.raws});
+    result.metrics.push_back({"produce, " + transfer.name, median(samples[i].produce), "CPU s/GB",
+                              0, transfer.produce_goal, median(samples[i].raw_produce),
+                              transfer.raws});
     if (samples[i].consume.empty()) continue;
-    result.metrics.push_back({"consume, " + transfer.name, median(samples[i].consume), "CPU s/GB", 0, transfer.consume_goal,
-                              median(samples[i].raw_consume), transfer.raws});
+    result.metrics.push_back({"consume, " + transfer.name, median(samples[i].consume), "CPU s/GB",
+                              0, transfer.consume_goal, median(samples[i].raw_consume),
+                              transfer.raws});
   }
   result.metrics.push_back({"memory when idle", median(at_rest.idle_megabytes), "MB", 0, 15});
   result.metrics.push_back({"from exec to ready", median(at_rest.start_ms), "ms", 0, 100});
   return {};
 }
 
-// -- Latency --------------------------------------------------------------------------------------------------------------------
+// -- Latency --------------------------------------------------------------------------------------
 
 struct Wait {
   std::string name;
@@ -160,7 +177,8 @@ Result<> measure_wait(const Wait& wait, BenchResult& result) {
   const Samples samples = TRY(client.produce_timed("latency", batch, wait.messages));
   const Samples raw_samples = TRY(raw_latencies(raw, batch, wait));
   const auto add = [&](const char* which, double share, double goal) {
-    result.metrics.push_back({"produce to ack, " + wait.name + ", " + which, percentile(samples, share) * 1e3, "ms", 0, goal,
+    result.metrics.push_back({"produce to ack, " + wait.name + ", " + which,
+                              percentile(samples, share) * 1e3, "ms", 0, goal,
                               percentile(raw_samples, share) * 1e3});
   };
   add("p50", 0.5, 0);
@@ -172,11 +190,16 @@ Result<> measure_wait(const Wait& wait, BenchResult& result) {
 Result<> measure_latency(BenchResult& result) {
   TRY(measure_wait({"not synced", Durability::page_cache, RawOrder::write, {}, 10'000, 0}, result));
   TRY(measure_wait({"synced", Durability::synced, RawOrder::write_and_sync, {}, 5'000, 2}, result));
-  return measure_wait(
-      {"2 ms slower sync", Durability::synced, RawOrder::write_and_sync_slowly, {"--sync-delay", "2ms"}, 1'000, 0}, result);
+  return measure_wait({"2 ms slower sync",
+                       Durability::synced,
+                       RawOrder::write_and_sync_slowly,
+                       {"--sync-delay", "2ms"},
+                       1'000,
+                       0},
+                      result);
 }
 
-// -- librdkafka -----------------------------------------------------------------------------------------------------------------
+// -- librdkafka -----------------------------------------------------------------------------------
 
 constexpr std::size_t messages = 500'000;
 constexpr std::size_t message_bytes = 100;
@@ -215,12 +238,14 @@ Result<> measure_messages(BenchResult& result) {
     }));
     rates.push_back(messages / took);
     broker_microseconds.push_back(cost * 1e6 / messages);
-    // The same client against the broker that librdkafka carries within itself for its own tests: what the client alone can do.
-    mock_rates.push_back(messages / TRY(run_kcat({"-b", "mock", "-X", "test.mock.num.brokers=1"}, lines)));
+    // The same client against the broker that librdkafka carries within itself for its own tests:
+    // what the client alone can do.
+    mock_rates.push_back(messages /
+                         TRY(run_kcat({"-b", "mock", "-X", "test.mock.num.brokers=1"}, lines)));
     TRY(broker.stop());
   }
-  result.metrics.push_back(
-      {"kcat -P (librdkafka), 100 B, acks=all, synced", median(rates), "messages/s", 0, 0, median(mock_rates)});
+  result.metrics.push_back({"kcat -P (librdkafka), 100 B, acks=all, synced", median(rates),
+                            "messages/s", 0, 0, median(mock_rates)});
   result.metrics.push_back({"broker's part of that", median(broker_microseconds), "CPU us each"});
   return {};
 }

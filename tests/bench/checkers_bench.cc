@@ -27,7 +27,8 @@ double peak_memory_mb() {
 
 BenchResult run_checkers_bench() {
   BenchResult result{"checkers", {}};
-  for (const auto rows : {linearizability_metrics, transactions_metrics, log_metrics, messaging_metrics}) {
+  for (const auto rows :
+       {linearizability_metrics, transactions_metrics, log_metrics, messaging_metrics}) {
     const std::vector<Metric> metrics = rows();
     result.metrics.insert(result.metrics.end(), metrics.begin(), metrics.end());
   }

@@ -33,14 +33,16 @@ Result<std::uint16_t> port_of(const std::string& ready_line) {
   const std::size_t on = ready_line.find(" ready on ");
   const std::size_t colon = on == std::string::npos ? on : ready_line.find(':', on);
   std::uint16_t port = 0;
-  if (colon != std::string::npos) std::from_chars(ready_line.data() + colon + 1, ready_line.data() + ready_line.size(), port);
+  if (colon != std::string::npos)
+    std::from_chars(ready_line.data() + colon + 1, ready_line.data() + ready_line.size(), port);
   if (port == 0) return Error(Errc::malformed, "not a broker's ready line: " + ready_line);
   return port;
 }
 
 Result<> outcome_of(int status) {
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
-  if (WIFEXITED(status) && WEXITSTATUS(status) == no_such_program) return Error(Errc::not_found, "no such program");
+  if (WIFEXITED(status) && WEXITSTATUS(status) == no_such_program)
+    return Error(Errc::not_found, "no such program");
   return Error(Errc::internal, "a child ended with status " + std::to_string(status));
 }
 
@@ -48,7 +50,8 @@ Result<> outcome_of(int status) {
 
 std::string faultline_program() {
   if (const char* named = std::getenv("FAULTLINE")) return named;
-  return (std::filesystem::read_symlink("/proc/self/exe").parent_path() / "../../cli/faultline").string();
+  return (std::filesystem::read_symlink("/proc/self/exe").parent_path() / "../../cli/faultline")
+      .string();
 }
 
 Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& arguments, bool quiet) {
@@ -96,7 +99,8 @@ Result<double> ChildProcess::resident_megabytes() const {
   std::ifstream status("/proc/" + std::to_string(pid_) + "/statm");
   double all = 0;
   double resident = 0;
-  if (!(status >> all >> resident)) return Error(Errc::not_found, "no memory counters for process " + std::to_string(pid_));
+  if (!(status >> all >> resident))
+    return Error(Errc::not_found, "no memory counters for process " + std::to_string(pid_));
   return resident * static_cast<double>(sysconf(_SC_PAGESIZE)) / 1e6;
 }
 
@@ -116,7 +120,8 @@ Result<> ChildProcess::wait() {
 
 Result<BrokerProcess> BrokerProcess::start(const std::vector<std::string>& options) {
   TemporaryDirectory directory = TRY(TemporaryDirectory::make());
-  std::vector<std::string> arguments{faultline_program(), "broker", "--data", directory.path(), "--listen", "127.0.0.1:0"};
+  std::vector<std::string> arguments{faultline_program(), "broker",   "--data",
+                                     directory.path(),    "--listen", "127.0.0.1:0"};
   arguments.insert(arguments.end(), options.begin(), options.end());
   const double started = now_seconds();
   ChildProcess child = TRY(ChildProcess::start(arguments));

@@ -36,7 +36,8 @@ class ChildProcess {
 
   /// Asks the child to exit, and waits for the exit.
   Result<> terminate();
-  /// Waits for the child to exit. Errors: internal, unless it exits with 0; not_found, if there was no such program.
+  /// Waits for the child to exit. Errors: internal, unless it exits with 0; not_found, if there was
+  /// no such program.
   Result<> wait();
 
  private:
@@ -60,8 +61,12 @@ class BrokerProcess {
   Result<> stop() { return child_.terminate(); }
 
  private:
-  BrokerProcess(TemporaryDirectory directory, ChildProcess child, std::uint16_t port, double start_seconds)
-      : directory_(std::move(directory)), child_(std::move(child)), port_(port), start_seconds_(start_seconds) {}
+  BrokerProcess(TemporaryDirectory directory, ChildProcess child, std::uint16_t port,
+                double start_seconds)
+      : directory_(std::move(directory)),
+        child_(std::move(child)),
+        port_(port),
+        start_seconds_(start_seconds) {}
 
   TemporaryDirectory directory_;
   ChildProcess child_;

@@ -26,7 +26,7 @@ using client::Producer;
 using client::ProducerConfig;
 using client::ProducerRecord;
 
-// -- The simulator --------------------------------------------------------------------------------------------------------------
+// -- The simulator --------------------------------------------------------------------------------
 
 struct Runs {
   const char* name;
@@ -38,11 +38,14 @@ struct Runs {
 
 Result<harness::Scenario> load(const std::string& path) {
   std::ifstream file(path);
-  if (!file) return Error(Errc::not_found, "cannot read " + path + ": run this from the root of the source tree");
+  if (!file)
+    return Error(Errc::not_found,
+                 "cannot read " + path + ": run this from the root of the source tree");
   std::ostringstream text;
   text << file.rdbuf();
   harness::ReadScenario read = harness::read_scenario(harness::kafka_system(), text.str(), "bench");
-  if (!read.problems.empty()) return Error(Errc::malformed, harness::to_string(read.problems.front(), path));
+  if (!read.problems.empty())
+    return Error(Errc::malformed, harness::to_string(read.problems.front(), path));
   return std::move(read.scenario);
 }
 
@@ -59,8 +62,8 @@ Result<Work> run_seeds(const Runs& runs, const harness::Scenario& scenario) {
   for (std::uint64_t seed = 1; seed <= runs.seeds; ++seed) {
     const harness::RunResult run = harness::run_scenario(scenario, seed);
     if (run.outcome != harness::RunResult::Outcome::valid)
-      return Error(Errc::internal,
-                   std::string(runs.file) + ", seed " + std::to_string(seed) + ": " + std::string(to_string(run.outcome)));
+      return Error(Errc::internal, std::string(runs.file) + ", seed " + std::to_string(seed) +
+                                       ": " + std::string(to_string(run.outcome)));
     work.simulated += static_cast<double>(run.simulated.count()) / 1e9;
     work.events += static_cast<double>(run.events);
     work.operations += static_cast<double>(run.history.operations.size());
@@ -81,14 +84,15 @@ Result<> measure_runs(const Runs& runs, BenchResult& result) {
   work.seconds = percentile(seconds, 0.5);
   const std::string name = runs.name;
   const double milliseconds = work.seconds / static_cast<double>(runs.seeds) * 1e3;
-  result.metrics.push_back({name + ", a seed", milliseconds, "ms of a core", 0, runs.seconds_goal * 1e3});
+  result.metrics.push_back(
+      {name + ", a seed", milliseconds, "ms of a core", 0, runs.seconds_goal * 1e3});
   result.metrics.push_back({name + ", simulated : wall", work.simulated / work.seconds, "s/s"});
   result.metrics.push_back({name + ", events", work.events / work.seconds, "1/s"});
   result.metrics.push_back({name + ", client operations", work.operations / work.seconds, "1/s"});
   return {};
 }
 
-// -- Three processes ------------------------------------------------------------------------------------------------------------
+// -- Three processes ------------------------------------------------------------------------------
 
 ClusterConfig cluster_config(const ProcessCluster& cluster) {
   ClusterConfig config;
@@ -145,7 +149,8 @@ Result<Samples> steady_load(Env& env, const ProcessCluster& cluster, const Produ
       for (const client::Delivery& delivery : deliveries) {
         const ClientResult<client::Acknowledgement> acknowledged = delivery.wait();
         if (!acknowledged) failed = Error(Errc::internal, to_string(acknowledged.error()));
-        if (tick >= warm_up_ticks) samples.push_back(static_cast<double>((env.clock.now() - sent).count()) / 1e9);
+        if (tick >= warm_up_ticks)
+          samples.push_back(static_cast<double>((env.clock.now() - sent).count()) / 1e9);
       }
     });
   }
@@ -164,21 +169,22 @@ struct LatencyCase {
 
 /// Beside it, what the disk alone takes for the same bytes in as many files.
 Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
-  const Samples raw = TRY(raw_log_latencies({.partitions = steady::partitions,
-                                             .replicas = 3,
-                                             .tick_bytes = steady::a_tick * steady::record_bytes / steady::partitions,
-                                             .warm_up_ticks = steady::warm_up_ticks,
-                                             .ticks = steady::ticks,
-                                             .before_sync = how.slower_sync,
-                                             .parent = how.parent}));
+  const Samples raw = TRY(
+      raw_log_latencies({.partitions = steady::partitions,
+                         .replicas = 3,
+                         .tick_bytes = steady::a_tick * steady::record_bytes / steady::partitions,
+                         .warm_up_ticks = steady::warm_up_ticks,
+                         .ticks = steady::ticks,
+                         .before_sync = how.slower_sync,
+                         .parent = how.parent}));
   ProcessCluster cluster = TRY(ProcessCluster::start(3, {}, how.parent, how.slower_sync));
   TRY(in_real_world([&](Env& env) -> Result<> {
     ProducerConfig config = producer_config(cluster);
     config.requests_in_flight_max = how.requests_in_flight;
     const Samples samples = TRY(steady_load(env, cluster, config));
     const auto add = [&](const std::string& suffix, double share, double goal_ms) {
-      result.metrics.push_back(
-          {how.name + suffix, percentile(samples, share) * 1e3, "ms", 0, goal_ms, percentile(raw, share) * 1e3});
+      result.metrics.push_back({how.name + suffix, percentile(samples, share) * 1e3, "ms", 0,
+                                goal_ms, percentile(raw, share) * 1e3});
     };
     add(", p50", 0.5, 0);
     add(", p99", 0.99, how.goal_ms);
@@ -187,19 +193,23 @@ Result<> measure_latency(const LatencyCase& how, BenchResult& result) {
   return cluster.stop();
 }
 
-/// On the disk where temporary files go, and in memory, where a sync costs nothing, so that the brokers' own part is left.
+/// On the disk where temporary files go, and in memory, where a sync costs nothing, so that the
+/// brokers' own part is left.
 Result<> measure_latencies(BenchResult& result) {
   const std::string memory = "/dev/shm";
   constexpr std::uintmax_t bytes_needed = 1'000'000'000;
-  // With one request in flight to a broker (max.in.flight.requests.per.connection), records that are sent meanwhile go together
-  // with the next request, and so do the fetches of followers: less work where brokers and client share the cores.
+  // With one request in flight to a broker (max.in.flight.requests.per.connection), records that
+  // are sent meanwhile go together with the next request, and so do the fetches of followers: less
+  // work where brokers and client share the cores.
   constexpr std::uint32_t alone = 1;
   TRY(measure_latency({"acks=all, synced, 10,000 messages/s of 1 KB", {}, 0ms, 4}, result));
   TRY(measure_latency({"the same, one request in flight", {}, 0ms, 4, alone}, result));
   TRY(measure_latency({"the same, 2 ms slower sync", {}, 2ms, 10}, result));
-  TRY(measure_latency({"the same, one request in flight, 2 ms slower sync", {}, 2ms, 10, alone}, result));
+  TRY(measure_latency({"the same, one request in flight, 2 ms slower sync", {}, 2ms, 10, alone},
+                      result));
   std::error_code error;
-  if (const auto space = std::filesystem::space(memory, error); error || space.available < bytes_needed) {
+  if (const auto space = std::filesystem::space(memory, error);
+      error || space.available < bytes_needed) {
     result.notes.push_back("No latencies without a disk: " + memory + " does not have a gigabyte.");
     return {};
   }
@@ -220,12 +230,15 @@ Result<> measure_cost(BenchResult& result) {
     const double before = TRY(cluster.processor_seconds());
     const Time begin = env.clock.now();
     for (std::size_t i = 0; i < bytes / value_bytes; ++i)
-      TRY(plain(producer.send(record_for("bulk", static_cast<std::int32_t>(i % partitions), value))));
+      TRY(plain(
+          producer.send(record_for("bulk", static_cast<std::int32_t>(i % partitions), value))));
     TRY(plain(producer.flush(env.clock.now() + 120s)));
     const double wall = static_cast<double>((env.clock.now() - begin).count()) / 1e9;
     const double used = TRY(cluster.processor_seconds()) - before;
-    result.metrics.push_back({"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
-    result.metrics.push_back({"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
+    result.metrics.push_back(
+        {"replicated three times, synced", used / (static_cast<double>(bytes) / 1e9), "CPU s/GB"});
+    result.metrics.push_back(
+        {"the same, throughput", static_cast<double>(bytes) / 1e6 / wall, "MB/s"});
     return {};
   }));
   return cluster.stop();
@@ -236,9 +249,11 @@ Result<> measure_cost(BenchResult& result) {
 Result<BenchResult> run_cluster_bench(const std::function<void(std::string_view)>& progress) {
   BenchResult result{.name = "cluster", .metrics = {}};
   progress("seeds of a small cluster");
-  TRY(measure_runs({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07}, result));
+  TRY(measure_runs({"3 brokers, 30 s of faults", "scenarios/bench-cluster.toml", 20, 5, 0.07},
+                   result));
   progress("a hundred brokers");
-  TRY(measure_runs({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60}, result));
+  TRY(measure_runs({"100 brokers, 60 s", "scenarios/operations/hundred-brokers.toml", 1, 1, 60},
+                   result));
   progress("latency of three processes");
   TRY(measure_latencies(result));
   progress("the cost of replication");

@@ -16,7 +16,8 @@ namespace faultline::bench {
 namespace {
 
 constexpr std::int64_t table_records = 200'000;
-constexpr std::uint64_t table_keys = 125'000;  // Keys are sampled at random, so half of the records survive and every batch is rebuilt.
+// Keys are sampled at random, so half of the records survive and every batch is rebuilt.
+constexpr std::uint64_t table_keys = 125'000;
 constexpr std::size_t table_value_bytes = 1000;
 
 struct CompactionSamples {
@@ -59,18 +60,21 @@ Result<> compact_once(CompactionSamples& samples) {
   const Samples fault_free = TRY(client.produce_timed("other", one, 10'000));
   const double megabytes_before = megabytes_resident(broker.pid_of(1));
 
-  TRY(client.configure_topic("table", {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1"}}));
+  TRY(client.configure_topic("table",
+                             {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1"}}));
   const double began = now_seconds();
   Samples busy;
   double megabytes = megabytes_before;
   for (std::int64_t clean_end = 0; clean_end < table_records;) {
-    if (now_seconds() - began > timeout_seconds) return Error(Errc::timed_out, "the log was not compacted");
+    if (now_seconds() - began > timeout_seconds)
+      return Error(Errc::timed_out, "the log was not compacted");
     const Samples more = TRY(client.produce_timed("other", one, 200));
     busy.insert(busy.end(), more.begin(), more.end());
     megabytes = std::max(megabytes, megabytes_resident(broker.pid_of(1)));
     clean_end = TRY(client.clean_end("table"));
   }
-  samples.megabytes_per_second.push_back(static_cast<double>(table_records) * table_value_bytes / 1e6 / (now_seconds() - began));
+  samples.megabytes_per_second.push_back(static_cast<double>(table_records) * table_value_bytes /
+                                         1e6 / (now_seconds() - began));
   samples.fault_free_p99_ms.push_back(percentile(fault_free, 0.99) * 1e3);
   samples.busy_p99_ms.push_back(percentile(busy, 0.99) * 1e3);
   samples.more_megabytes.push_back(megabytes - megabytes_before);
@@ -82,12 +86,15 @@ Result<> compact_once(CompactionSamples& samples) {
 Result<> measure_compaction(BenchResult& result) {
   CompactionSamples samples;
   for (int round = 0; round < 5; ++round) TRY(compact_once(samples));
-  result.metrics.push_back({"compaction of 1 KB records", percentile(samples.megabytes_per_second, 0.5), "MB/s", 150});
-  result.metrics.push_back({"produce p99 during compaction", percentile(samples.busy_p99_ms, 0.5), "ms", 0, 0,
-                            percentile(samples.fault_free_p99_ms, 0.5), 1.5});
-  result.metrics.push_back({"more memory during compaction", percentile(samples.more_megabytes, 0.5), "MB", 0, 16});
+  result.metrics.push_back(
+      {"compaction of 1 KB records", percentile(samples.megabytes_per_second, 0.5), "MB/s", 150});
+  result.metrics.push_back({"produce p99 during compaction", percentile(samples.busy_p99_ms, 0.5),
+                            "ms", 0, 0, percentile(samples.fault_free_p99_ms, 0.5), 1.5});
+  result.metrics.push_back(
+      {"more memory during compaction", percentile(samples.more_megabytes, 0.5), "MB", 0, 16});
   result.notes.emplace_back(
-      "Compaction: 200 MB with 100,000 keys, median of five. Raw is the same producer just before the pass.");
+      "Compaction: 200 MB with 100,000 keys, median of five. Raw is the same producer just before "
+      "the pass.");
   return {};
 }
 

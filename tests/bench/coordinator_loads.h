@@ -1,4 +1,5 @@
-// The loads of `bench coordinators`. They send Kafka's requests directly, so that the client costs little beside the brokers.
+// The loads of `bench coordinators`. They send Kafka's requests directly, so that the client costs
+// little beside the brokers.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,9 @@ inline constexpr std::chrono::seconds load_time{3};
 Result<Samples> repeat_operation(const LoadTarget& target, std::int32_t clients,
                                  const std::function<Result<>(std::int32_t)>& operation);
 
-inline double rate_of(const Samples& samples) { return static_cast<double>(samples.size()) / load_time.count(); }
+inline double rate_of(const Samples& samples) {
+  return static_cast<double>(samples.size()) / load_time.count();
+}
 
 Result<> measure_assignors(BenchResult& result);
 Result<> measure_settling(const LoadTarget& target, BenchResult& result);

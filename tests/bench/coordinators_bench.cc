@@ -10,7 +10,8 @@ namespace {
 
 using CoordinatorLoad = Result<> (*)(const LoadTarget&, BenchResult&);
 
-Result<> put_load(CoordinatorLoad load, const std::vector<Endpoint>& bootstrap, Duration warm_up, BenchResult& result) {
+Result<> put_load(CoordinatorLoad load, const std::vector<Endpoint>& bootstrap, Duration warm_up,
+                  BenchResult& result) {
   client::ClusterConfig cluster;
   cluster.bootstrap = bootstrap;
   cluster.retry = {.min = 2ms, .max = 100ms};
@@ -28,7 +29,8 @@ Result<Samples> repeat_operation(const LoadTarget& target, std::int32_t clients,
   TRY(all_at_once(target.env, clients, [&](std::int32_t client) -> Result<> {
     for (Time sent = clock.now(); sent < begin + load_time; sent = clock.now()) {
       TRY(operation(client));
-      if (sent >= begin) samples.push_back(std::chrono::duration<double>(clock.now() - sent).count());
+      if (sent >= begin)
+        samples.push_back(std::chrono::duration<double>(clock.now() - sent).count());
     }
     return {};
   }));
@@ -36,13 +38,15 @@ Result<Samples> repeat_operation(const LoadTarget& target, std::int32_t clients,
   return samples;
 }
 
-Result<BenchResult> run_coordinators_bench(const std::string& bootstrap, const std::function<void(std::string_view)>& progress) {
+Result<BenchResult> run_coordinators_bench(const std::string& bootstrap,
+                                           const std::function<void(std::string_view)>& progress) {
   BenchResult result{"coordinators", {}};
   if (!bootstrap.empty()) {
     progress("groups, offsets and transactions at " + bootstrap);
     const Endpoint broker = TRY(parse_endpoint(bootstrap));
     // A Java virtual machine compiles during the warm-up.
-    for (const CoordinatorLoad load : {measure_settling, measure_commits, measure_producer_transactions})
+    for (const CoordinatorLoad load :
+         {measure_settling, measure_commits, measure_producer_transactions})
       TRY(put_load(load, {broker}, 10s, result));
     return result;
   }
@@ -50,10 +54,11 @@ Result<BenchResult> run_coordinators_bench(const std::string& bootstrap, const s
   TRY(measure_assignors(result));
 
   progress("groups and offsets on one broker");
-  ProcessCluster one =
-      TRY(ProcessCluster::start(1, {"offsets.topic.replication.factor=1", "group.consumer.heartbeat.interval.ms=500",
-                                    "group.consumer.session.timeout.ms=2000"}));
-  for (const CoordinatorLoad load : {measure_settling, measure_commits}) TRY(put_load(load, one.bootstrap(), 500ms, result));
+  ProcessCluster one = TRY(ProcessCluster::start(
+      1, {"offsets.topic.replication.factor=1", "group.consumer.heartbeat.interval.ms=500",
+          "group.consumer.session.timeout.ms=2000"}));
+  for (const CoordinatorLoad load : {measure_settling, measure_commits})
+    TRY(put_load(load, one.bootstrap(), 500ms, result));
   TRY(one.stop());
 
   progress("transactions on three brokers, with their logs in memory");

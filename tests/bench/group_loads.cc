@@ -24,12 +24,14 @@ group::AssignmentProblem large_group(std::uint32_t subscriptions) {
     std::vector<std::uint32_t>& wanted = problem.subscriptions.emplace_back(topics - first);
     std::iota(wanted.begin(), wanted.end(), first);
   }
-  for (std::uint32_t member = 0; member < 1000; ++member) problem.members.push_back({member % subscriptions, {}});
+  for (std::uint32_t member = 0; member < 1000; ++member)
+    problem.members.push_back({member % subscriptions, {}});
   return problem;
 }
 
 /// Milliseconds of the dearer one: the first assignment, or that after a member has left.
-Result<double> assignment_ms(decltype(&group::assign_uniform) assign, group::AssignmentProblem problem) {
+Result<double> assignment_ms(decltype(&group::assign_uniform) assign,
+                             group::AssignmentProblem problem) {
   double longest = 0;
   for (int round = 0; round < 2; ++round) {
     const double before = TRY(processor_seconds(0));
@@ -44,13 +46,15 @@ Result<double> assignment_ms(decltype(&group::assign_uniform) assign, group::Ass
 
 struct GroupConnection {
   GroupConnection(const LoadTarget& target, const std::string& group)
-      : cluster(target.env, target.cluster, group), coordinator(cluster, client::CoordinatorKind::group, group) {}
+      : cluster(target.env, target.cluster, group),
+        coordinator(cluster, client::CoordinatorKind::group, group) {}
 
   client::Cluster cluster;
   client::Coordinator coordinator;
 };
 
-/// A KIP-848 group whose members do nothing but send heartbeats, and confirm each assignment at once.
+/// A KIP-848 group whose members do nothing but send heartbeats, and confirm each assignment at
+/// once.
 class SettlingGroup {
  public:
   static constexpr std::int32_t size = 100;
@@ -68,7 +72,8 @@ class SettlingGroup {
     request.rebalance_timeout_ms = 60'000;
     request.subscribed_topic_names = std::vector<std::string>{name};
     request.topic_partitions.emplace();
-    TRY(sleep_until(target_.env.clock.now() + number * 5ms));  // spreads the heartbeats over the interval
+    // spreads the heartbeats over the interval
+    TRY(sleep_until(target_.env.clock.now() + number * 5ms));
     while (number < present_) {
       const auto response = TRY(plain(connection.coordinator.ask(request, {target_.deadline()})));
       interval_ = std::chrono::milliseconds(response.heartbeat_interval_ms);
@@ -88,14 +93,17 @@ class SettlingGroup {
 
   /// The last member leaves; then the one before it falls silent.
   Result<> measure(BenchResult& result) {
-    constexpr Duration session = 2s;  // group.consumer.session.timeout.ms of the benchmark's brokers
+    // group.consumer.session.timeout.ms of the benchmark's brokers
+    constexpr Duration session = 2s;
     TRY(wait_settled());
     for (const bool leaves : {true, false}) {
       const Member& gone = members_[static_cast<std::size_t>(--present_)];
       TRY(wait_settled());
-      const std::chrono::duration<double> took = target_.env.clock.now() - gone.heard - (leaves ? 0s : session);
-      result.metrics.push_back({leaves ? "100 members settle after one has left" : "the same after a session has ended",
-                                took / interval_, "heartbeats", 0, 2});
+      const std::chrono::duration<double> took =
+          target_.env.clock.now() - gone.heard - (leaves ? 0s : session);
+      result.metrics.push_back(
+          {leaves ? "100 members settle after one has left" : "the same after a session has ended",
+           took / interval_, "heartbeats", 0, 2});
     }
     present_ = 0;
     return {};
@@ -108,8 +116,8 @@ class SettlingGroup {
     Time heard;
   };
 
-  static void take(const protocol::ConsumerGroupHeartbeatResponse::Assignment& assignment, Member& member,
-                   protocol::ConsumerGroupHeartbeatRequest& request) {
+  static void take(const protocol::ConsumerGroupHeartbeatResponse::Assignment& assignment,
+                   Member& member, protocol::ConsumerGroupHeartbeatRequest& request) {
     request.topic_partitions.emplace();
     member.owned = 0;
     for (const auto& topic : assignment.topic_partitions) {
@@ -144,17 +152,21 @@ Result<> measure_assignors(BenchResult& result) {
   const double uniform = TRY(assignment_ms(group::assign_uniform, large_group(1)));
   const double mixed = TRY(assignment_ms(group::assign_uniform, large_group(50)));
   const double range = TRY(assignment_ms(group::assign_range, large_group(1)));
-  result.metrics.push_back({"10,000 partitions to 1,000 members, uniform", uniform, "ms of a core", 0, 50});
-  result.metrics.push_back({"the same with 50 different subscriptions", mixed, "ms of a core", 0, 50});
-  result.metrics.push_back({"10,000 partitions to 1,000 members, range", range, "ms of a core", 0, 50});
+  result.metrics.push_back(
+      {"10,000 partitions to 1,000 members, uniform", uniform, "ms of a core", 0, 50});
+  result.metrics.push_back(
+      {"the same with 50 different subscriptions", mixed, "ms of a core", 0, 50});
+  result.metrics.push_back(
+      {"10,000 partitions to 1,000 members, range", range, "ms of a core", 0, 50});
   return {};
 }
 
 Result<> measure_settling(const LoadTarget& target, BenchResult& result) {
   TRY(create_topic(target.env, target.cluster, SettlingGroup::name, SettlingGroup::partitions, 1));
   SettlingGroup group(target);
-  return all_at_once(target.env, SettlingGroup::size + 1,
-                     [&](std::int32_t i) { return i < SettlingGroup::size ? group.run_member(i) : group.measure(result); });
+  return all_at_once(target.env, SettlingGroup::size + 1, [&](std::int32_t i) {
+    return i < SettlingGroup::size ? group.run_member(i) : group.measure(result);
+  });
 }
 
 Result<> measure_commits(const LoadTarget& target, BenchResult& result) {
@@ -163,7 +175,8 @@ Result<> measure_commits(const LoadTarget& target, BenchResult& result) {
   TRY(create_topic(target.env, target.cluster, topic, count, 1));
   for (const std::int32_t groups : {1, count}) {
     std::deque<GroupConnection> connections;
-    for (std::int32_t i = 0; i < count; ++i) connections.emplace_back(target, "bench-" + std::to_string(i % groups));
+    for (std::int32_t i = 0; i < count; ++i)
+      connections.emplace_back(target, "bench-" + std::to_string(i % groups));
     std::int64_t offset = 0;
     const auto commit = [&](std::int32_t i) -> Result<> {
       client::Coordinator& coordinator = connections[static_cast<std::size_t>(i)].coordinator;
@@ -175,7 +188,8 @@ Result<> measure_commits(const LoadTarget& target, BenchResult& result) {
     };
     const Samples samples = TRY(repeat_operation(target, count, commit));
     result.metrics.push_back(
-        {groups == 1 ? "offset commits, 64 connections of one group" : "the same in 64 groups", rate_of(samples), "1/s", 50'000});
+        {groups == 1 ? "offset commits, 64 connections of one group" : "the same in 64 groups",
+         rate_of(samples), "1/s", 50'000});
   }
   return {};
 }

@@ -4,10 +4,10 @@
 
 #include "base/endian.h"
 #include "broker/protocol/batch_builder.h"
+#include "broker/protocol/frame.h"
 #include "broker/protocol/messages/create_topics.h"
 #include "broker/protocol/messages/describe_log_dirs.h"
 #include "broker/protocol/messages/fetch.h"
-#include "broker/protocol/frame.h"
 #include "broker/protocol/messages/incremental_alter_configs.h"
 #include "broker/protocol/messages/produce.h"
 
@@ -48,7 +48,8 @@ std::vector<std::uint8_t> produce_frame(const std::string& topic, const Batch& b
   return frame_of(produce_version, request);
 }
 
-std::vector<std::uint8_t> fetch_frame(const std::string& topic, std::int64_t offset, std::size_t bytes) {
+std::vector<std::uint8_t> fetch_frame(const std::string& topic, std::int64_t offset,
+                                      std::size_t bytes) {
   FetchRequest request;
   request.max_wait_ms = timeout_ms;
   request.min_bytes = 1;
@@ -89,7 +90,9 @@ Batch make_batch(std::size_t bytes, std::size_t record_bytes) {
   return {std::move(builder).build().value(), records};
 }
 
-Result<KafkaLoad> KafkaLoad::connect(std::uint16_t port) { return KafkaLoad(TRY(connect_to(port))); }
+Result<KafkaLoad> KafkaLoad::connect(std::uint16_t port) {
+  return KafkaLoad(TRY(connect_to(port)));
+}
 
 Result<Slice> KafkaLoad::receive_frame() {
   std::array<std::uint8_t, protocol::frame_length_bytes> length;
@@ -105,20 +108,25 @@ Result<> KafkaLoad::create_topic(const std::string& topic, Durability durability
   wanted.name = topic;
   wanted.num_partitions = 1;
   wanted.replication_factor = 1;
-  if (durability == Durability::page_cache) wanted.configs.push_back({"flush.messages", std::to_string(INT64_MAX)});
+  if (durability == Durability::page_cache)
+    wanted.configs.push_back({"flush.messages", std::to_string(INT64_MAX)});
   TRY(send_frame(frame_of(create_topics_version, request)));
-  const auto response = TRY(decode_response<CreateTopicsResponse>(TRY(receive_frame()), create_topics_version));
+  const auto response =
+      TRY(decode_response<CreateTopicsResponse>(TRY(receive_frame()), create_topics_version));
   return check(response.topics.at(0).error_code, "create topic");
 }
 
-Result<> KafkaLoad::configure_topic(const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings) {
+Result<> KafkaLoad::configure_topic(
+    const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings) {
   constexpr protocol::Version version = 1;
   constexpr std::int8_t topic_resource = 2;
   protocol::IncrementalAlterConfigsRequest request;
   request.resources.push_back({topic_resource, topic, {}});
-  for (const auto& [key, value] : settings) request.resources.back().configs.push_back({.name = key, .value = value});
+  for (const auto& [key, value] : settings)
+    request.resources.back().configs.push_back({.name = key, .value = value});
   TRY(send_frame(frame_of(version, request)));
-  const auto response = TRY(decode_response<protocol::IncrementalAlterConfigsResponse>(TRY(receive_frame()), version));
+  const auto response = TRY(
+      decode_response<protocol::IncrementalAlterConfigsResponse>(TRY(receive_frame()), version));
   return check(response.responses.at(0).error_code, "configure topic");
 }
 
@@ -127,16 +135,19 @@ Result<std::int64_t> KafkaLoad::clean_end(const std::string& topic) {
   protocol::DescribeLogDirsRequest request;
   request.topics.emplace().push_back({topic, {0}});
   TRY(send_frame(frame_of(version, request)));
-  const auto response = TRY(decode_response<protocol::DescribeLogDirsResponse>(TRY(receive_frame()), version));
+  const auto response =
+      TRY(decode_response<protocol::DescribeLogDirsResponse>(TRY(receive_frame()), version));
   return response.results.at(0).topics.at(0).partitions.at(0).compaction.clean_end;
 }
 
 Result<> KafkaLoad::receive_produced() {
-  const auto response = TRY(decode_response<ProduceResponse>(TRY(receive_frame()), produce_version));
+  const auto response =
+      TRY(decode_response<ProduceResponse>(TRY(receive_frame()), produce_version));
   return check(response.responses.at(0).partition_responses.at(0).error_code, "produce");
 }
 
-Result<> KafkaLoad::produce(const std::string& topic, const Batch& batch, std::size_t count, std::size_t in_flight) {
+Result<> KafkaLoad::produce(const std::string& topic, const Batch& batch, std::size_t count,
+                            std::size_t in_flight) {
   const std::vector<std::uint8_t> frame = produce_frame(topic, batch);
   for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
     for (; sent < count && sent - responded < in_flight; ++sent) TRY(send_frame(frame));
@@ -145,7 +156,8 @@ Result<> KafkaLoad::produce(const std::string& topic, const Batch& batch, std::s
   return {};
 }
 
-Result<std::vector<double>> KafkaLoad::produce_timed(const std::string& topic, const Batch& batch, std::size_t count) {
+Result<std::vector<double>> KafkaLoad::produce_timed(const std::string& topic, const Batch& batch,
+                                                     std::size_t count) {
   const std::vector<std::uint8_t> frame = produce_frame(topic, batch);
   std::vector<double> latencies;
   latencies.reserve(count);
@@ -158,9 +170,11 @@ Result<std::vector<double>> KafkaLoad::produce_timed(const std::string& topic, c
   return latencies;
 }
 
-Result<> KafkaLoad::consume(const std::string& topic, const Batch& batch, std::size_t first, std::size_t count,
-                            std::size_t in_flight) {
-  const auto offset_of = [&](std::size_t index) { return static_cast<std::int64_t>(first + index) * batch.records; };
+Result<> KafkaLoad::consume(const std::string& topic, const Batch& batch, std::size_t first,
+                            std::size_t count, std::size_t in_flight) {
+  const auto offset_of = [&](std::size_t index) {
+    return static_cast<std::int64_t>(first + index) * batch.records;
+  };
   for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
     for (; sent < count && sent - responded < in_flight; ++sent)
       TRY(send_frame(fetch_frame(topic, offset_of(sent), batch.bytes.size())));
@@ -168,7 +182,8 @@ Result<> KafkaLoad::consume(const std::string& topic, const Batch& batch, std::s
     const FetchResponse::Topic::Partition& partition = response.responses.at(0).partitions.at(0);
     TRY(check(partition.error_code, "fetch"));
     if (partition.records.size() != batch.bytes.size())
-      return Error(Errc::internal, "a fetch got " + std::to_string(partition.records.size()) + " bytes");
+      return Error(Errc::internal,
+                   "a fetch got " + std::to_string(partition.records.size()) + " bytes");
   }
   return {};
 }

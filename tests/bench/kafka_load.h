@@ -16,7 +16,7 @@ namespace faultline::bench {
 
 /// Selects how durably a topic stores its records.
 enum class Durability : std::uint8_t {
-  synced,  // The broker responds after the sync. This is the default.
+  synced,      // The broker responds after the sync. This is the default.
   page_cache,  // Kafka's way: flush.messages is as large as it can be
 };
 
@@ -35,21 +35,27 @@ class KafkaLoad {
 
   /// Creates a topic with one partition. Errors: invalid_argument, with the broker's message.
   Result<> create_topic(const std::string& topic, Durability durability);
-  Result<> configure_topic(const std::string& topic, const std::vector<std::pair<std::string, std::string>>& settings);
+  Result<> configure_topic(const std::string& topic,
+                           const std::vector<std::pair<std::string, std::string>>& settings);
   /// Returns the offset up to which the topic is compacted.
   Result<std::int64_t> clean_end(const std::string& topic);
   /// Produces `batch` `count` times with acks=-1, `in_flight` at once.
-  Result<> produce(const std::string& topic, const Batch& batch, std::size_t count, std::size_t in_flight);
+  Result<> produce(const std::string& topic, const Batch& batch, std::size_t count,
+                   std::size_t in_flight);
   /// Like produce(), but sends one request at a time. Returns each request's time in seconds from
   /// the first byte sent to the response.
-  Result<std::vector<double>> produce_timed(const std::string& topic, const Batch& batch, std::size_t count);
+  Result<std::vector<double>> produce_timed(const std::string& topic, const Batch& batch,
+                                            std::size_t count);
   /// Fetches `count` batches, one per response, starting at batch number `first`. Requires: all
   /// those batches equal `batch`.
-  Result<> consume(const std::string& topic, const Batch& batch, std::size_t first, std::size_t count, std::size_t in_flight);
+  Result<> consume(const std::string& topic, const Batch& batch, std::size_t first,
+                   std::size_t count, std::size_t in_flight);
 
  private:
   explicit KafkaLoad(OwnedFd socket) : socket_(std::move(socket)) {}
-  Result<> send_frame(const std::vector<std::uint8_t>& frame) { return send_all(socket_.number(), frame); }
+  Result<> send_frame(const std::vector<std::uint8_t>& frame) {
+    return send_all(socket_.number(), frame);
+  }
   /// Receives a response and returns it without its length prefix.
   Result<Slice> receive_frame();
   Result<> receive_produced();

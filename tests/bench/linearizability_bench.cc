@@ -26,13 +26,16 @@ using checkers::Verdict;
 struct Workload {
   std::uint32_t clients = 5;
   std::uint32_t operations = 0;
-  std::uint64_t timeouts_per_mille = 0;  // Half of the timed-out operations take effect, some of them much later.
+  // Half of the timed-out operations take effect, some of them much later.
+  std::uint64_t timeouts_per_mille = 0;
 };
 
 template <class Op, class Sampler, class Serve>
-std::vector<Op> run_clients(const Workload& load, RandomStream& random, Sampler sample, Serve serve) {
+std::vector<Op> run_clients(const Workload& load, RandomStream& random, Sampler sample,
+                            Serve serve) {
   enum class Step : std::uint8_t { invoke, effect, completion };
-  using Event = std::tuple<std::uint64_t, std::uint64_t, Step, std::uint32_t, std::uint32_t>;  // time, tie, client, operation
+  // time, tie, client, operation
+  using Event = std::tuple<std::uint64_t, std::uint64_t, Step, std::uint32_t, std::uint32_t>;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events;
   std::uint64_t ties = 0;
   for (std::uint32_t client = 0; client < load.clients; ++client) {
@@ -61,9 +64,11 @@ std::vector<Op> run_clients(const Workload& load, RandomStream& random, Sampler 
                             .outcome = times_out ? lin::Outcome::indefinite : lin::Outcome::ok,
                             .input = sample(random, next),
                             .source = next});
-      if (!times_out || happens) events.emplace(time + effect + (times_out ? late : 0), ties++, Step::effect, client, next);
+      if (!times_out || happens)
+        events.emplace(time + effect + (times_out ? late : 0), ties++, Step::effect, client, next);
       if (times_out) {
-        events.emplace(time + 100, ties++, Step::invoke, client, 0);  // A new process replaces the client that timed out.
+        // A new process replaces the client that timed out.
+        events.emplace(time + 100, ties++, Step::invoke, client, 0);
       } else {
         events.emplace(time + length, ties++, Step::completion, client, next);
       }
@@ -86,11 +91,12 @@ std::vector<lin::RegisterOperation> etcd_like(std::uint64_t seed) {
   const auto serve = [&](lin::RegisterOperation& operation) {
     const bool cas = operation.input.kind == lin::RegisterInput::Kind::cas;
     operation.output = {.value = server, .succeeded = !cas || server == operation.input.expected};
-    if (operation.input.kind == lin::RegisterInput::Kind::write || (cas && operation.output.succeeded))
+    if (operation.input.kind == lin::RegisterInput::Kind::write ||
+        (cas && operation.output.succeeded))
       server = operation.input.value;
   };
-  auto history =
-      run_clients<lin::RegisterOperation>({.clients = 5, .operations = 85, .timeouts_per_mille = 120}, random, sample, serve);
+  auto history = run_clients<lin::RegisterOperation>(
+      {.clients = 5, .operations = 85, .timeouts_per_mille = 120}, random, sample, serve);
   if (seed % 2 == 0) {  // Half of the histories contain a wrong result.
     for (std::size_t i = 20 + random.below(60); i < history.size(); ++i) {
       lin::RegisterOperation& operation = history[i];
@@ -110,7 +116,8 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
     const std::uint64_t what = stream.below(100);
     lin::KvInput input{.key = static_cast<lin::Key>(stream.below(keys))};
     if (what >= 50)
-      input = {what < 55 ? lin::KvInput::Kind::put : lin::KvInput::Kind::append, input.key, "x " + std::to_string(number) + " y"};
+      input = {what < 55 ? lin::KvInput::Kind::put : lin::KvInput::Kind::append, input.key,
+               "x " + std::to_string(number) + " y"};
     return input;
   };
   const auto serve = [&](lin::KvOperation& operation) {
@@ -119,12 +126,14 @@ std::vector<lin::KvOperation> kv_like(bool spoiled) {
     if (operation.input.kind == lin::KvInput::Kind::put) value.clear();
     value += operation.input.value;
   };
-  auto history = run_clients<lin::KvOperation>({.clients = 50, .operations = 2000}, random, sample, serve);
+  auto history =
+      run_clients<lin::KvOperation>({.clients = 50, .operations = 2000}, random, sample, serve);
   if (!spoiled) return history;
   // One of the last reads returns what was there when another one, long before, had ended.
   std::vector<lin::KvOperation*> reads;
   for (lin::KvOperation& operation : history) {
-    if (operation.input.kind == lin::KvInput::Kind::get && operation.input.key == 3) reads.push_back(&operation);
+    if (operation.input.kind == lin::KvInput::Kind::get && operation.input.key == 3)
+      reads.push_back(&operation);
   }
   reads[reads.size() - 2]->output = reads[reads.size() - 12]->output;
   return history;
@@ -143,7 +152,8 @@ std::vector<lin::RegisterOperation> register_history(std::uint32_t count) {
     operation.output.value = server;
     if (operation.input.kind == lin::RegisterInput::Kind::write) server = operation.input.value;
   };
-  return run_clients<lin::RegisterOperation>({.clients = 20, .operations = count, .timeouts_per_mille = 10}, random, sample, serve);
+  return run_clients<lin::RegisterOperation>(
+      {.clients = 20, .operations = count, .timeouts_per_mille = 10}, random, sample, serve);
 }
 
 // Every value is put once; `last_in_first_out`: a stack.
@@ -164,7 +174,8 @@ std::vector<lin::QueueOperation> queue_history(std::uint32_t count, bool last_in
       if (last_in_first_out) server.pop_back();
     }
   };
-  return run_clients<lin::QueueOperation>({.clients = 20, .operations = count}, random, sample, serve);
+  return run_clients<lin::QueueOperation>({.clients = 20, .operations = count}, random, sample,
+                                          serve);
 }
 
 std::vector<lin::SetOperation> set_history(std::uint32_t count) {
@@ -172,16 +183,21 @@ std::vector<lin::SetOperation> set_history(std::uint32_t count) {
   std::vector<bool> server(count + 1, false);
   const auto sample = [](RandomStream& stream, std::uint32_t number) {
     lin::SetInput input{.kind = static_cast<lin::SetInput::Kind>(stream.below(3))};
-    input.element = input.kind == lin::SetInput::Kind::add ? number : static_cast<lin::Value>(stream.below(number + 1));
+    input.element = input.kind == lin::SetInput::Kind::add
+                        ? number
+                        : static_cast<lin::Value>(stream.below(number + 1));
     return input;
   };
   const auto serve = [&](lin::SetOperation& operation) {
     const auto element = static_cast<std::size_t>(operation.input.element);
-    const bool yes = operation.input.kind == lin::SetInput::Kind::add ? !server[element] : server[element];
+    const bool yes =
+        operation.input.kind == lin::SetInput::Kind::add ? !server[element] : server[element];
     operation.output.result = yes ? lin::SetOutput::Reply::yes : lin::SetOutput::Reply::no;
-    if (operation.input.kind != lin::SetInput::Kind::contains) server[element] = operation.input.kind == lin::SetInput::Kind::add;
+    if (operation.input.kind != lin::SetInput::Kind::contains)
+      server[element] = operation.input.kind == lin::SetInput::Kind::add;
   };
-  return run_clients<lin::SetOperation>({.clients = 20, .operations = count}, random, sample, serve);
+  return run_clients<lin::SetOperation>({.clients = 20, .operations = count}, random, sample,
+                                        serve);
 }
 
 std::vector<Metric> kv_metrics() {
@@ -190,29 +206,40 @@ std::vector<Metric> kv_metrics() {
   const std::vector<lin::KvOperation> invalid = kv_like(true);
   const lin::Options verdict_only{.witness_steps = 0};
   metrics.push_back({.name = "kv, 50 clients, 2,000 ops, valid",
-                     .value = median_ms([&] { ENSURE(lin::check(lin::Kv{}, valid).outcome == Verdict::Outcome::valid); }),
+                     .value = median_ms([&] {
+                       ENSURE(lin::check(lin::Kv{}, valid).outcome == Verdict::Outcome::valid);
+                     }),
                      .unit = "ms",
                      .at_most = 5});
-  metrics.push_back(
-      {.name = "the same, invalid: the verdict",
-       .value = median_ms([&] { ENSURE(lin::check(lin::Kv{}, invalid, verdict_only).outcome == Verdict::Outcome::invalid); }),
-       .unit = "ms",
-       .at_most = 5});
+  metrics.push_back({.name = "the same, invalid: the verdict",
+                     .value = median_ms([&] {
+                       ENSURE(lin::check(lin::Kv{}, invalid, verdict_only).outcome ==
+                              Verdict::Outcome::invalid);
+                     }),
+                     .unit = "ms",
+                     .at_most = 5});
   const auto picture = [&] { ENSURE(!reports::lanes_dot(lin::check(lin::Kv{}, invalid)).empty()); };
+  metrics.push_back({.name = "the same, with the witness and its picture",
+                     .value = median_ms(picture),
+                     .unit = "ms",
+                     .at_most = 50});
   metrics.push_back(
-      {.name = "the same, with the witness and its picture", .value = median_ms(picture), .unit = "ms", .at_most = 50});
-  metrics.push_back({.name = "memory of all this", .value = peak_memory_mb(), .unit = "MB", .at_most = 200});
+      {.name = "memory of all this", .value = peak_memory_mb(), .unit = "MB", .at_most = 200});
   return metrics;
 }
 
 // The same check at n, 10 n and 100 n operations.
 template <class Model, class History>
-void add_growth(std::vector<Metric>& metrics, const std::string& name, const Model& model, History history) {
-  for (const auto& [count, text] :
-       {std::pair{10'000u, ", 10,000 ops"}, {100'000u, ", 100,000 ops"}, {1'000'000u, ", 1,000,000 ops"}}) {
+void add_growth(std::vector<Metric>& metrics, const std::string& name, const Model& model,
+                History history) {
+  for (const auto& [count, text] : {std::pair{10'000u, ", 10,000 ops"},
+                                    {100'000u, ", 100,000 ops"},
+                                    {1'000'000u, ", 1,000,000 ops"}}) {
     const auto operations = history(count);
     metrics.push_back({.name = name + text,
-                       .value = median_ms([&] { ENSURE(lin::check(model, operations).outcome == Verdict::Outcome::valid); }),
+                       .value = median_ms([&] {
+                         ENSURE(lin::check(model, operations).outcome == Verdict::Outcome::valid);
+                       }),
                        .unit = "ms"});
   }
 }
@@ -224,14 +251,18 @@ std::vector<Metric> linearizability_metrics() {
   std::vector<std::vector<lin::RegisterOperation>> etcd;
   for (std::uint64_t seed = 0; seed < 100; ++seed) etcd.push_back(etcd_like(seed));
   const auto check_all = [&] {
-    for (const auto& history : etcd) ENSURE(lin::check(lin::Register{}, history).outcome != Verdict::Outcome::unknown);
+    for (const auto& history : etcd)
+      ENSURE(lin::check(lin::Register{}, history).outcome != Verdict::Outcome::unknown);
   };
-  metrics.insert(
-      metrics.begin(),
-      {.name = "register, 100 histories of 85 ops, 5 clients", .value = median_ms(check_all), .unit = "ms", .at_most = 10});
+  metrics.insert(metrics.begin(), {.name = "register, 100 histories of 85 ops, 5 clients",
+                                   .value = median_ms(check_all),
+                                   .unit = "ms",
+                                   .at_most = 10});
   add_growth(metrics, "register, distinct values", lin::Register{}, register_history);
-  add_growth(metrics, "queue, distinct values", lin::Queue{}, [](std::uint32_t count) { return queue_history(count, false); });
-  add_growth(metrics, "stack, distinct values", lin::Stack{}, [](std::uint32_t count) { return queue_history(count, true); });
+  add_growth(metrics, "queue, distinct values", lin::Queue{},
+             [](std::uint32_t count) { return queue_history(count, false); });
+  add_growth(metrics, "stack, distinct values", lin::Stack{},
+             [](std::uint32_t count) { return queue_history(count, true); });
   add_growth(metrics, "set", lin::Set{}, set_history);
   return metrics;
 }

@@ -22,7 +22,8 @@ namespace {
 ExitCode usage() {
   std::fputs(
       "usage: ./dev bench sim|broker|cluster|coordinators|checkers [--json]\n"
-      "       faultline_bench coordinators --bootstrap HOST:PORT    measures that empty cluster of three brokers\n",
+      "       faultline_bench coordinators --bootstrap HOST:PORT    measures that empty cluster of "
+      "three brokers\n",
       stderr);
   return ExitCode::usage;
 }

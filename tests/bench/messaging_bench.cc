@@ -37,19 +37,21 @@ class MessagingWriter {
   static constexpr std::uint32_t clients = 10;
   static constexpr std::uint32_t reads_of_set = 20;
 
-  // Values that are scattered, because consecutive ones would spare the checkers their cache misses.
+  // Values that are scattered, because consecutive ones would spare the checkers their cache
+  // misses.
   std::int64_t new_value() { return static_cast<std::int64_t>(random_.next() >> 1); }
 
   void add(messaging::Function function, const std::vector<std::int64_t>& values,
            checkers::Outcome outcome = checkers::Outcome::ok) {
     const auto number = static_cast<std::uint32_t>(history_.operations.size());
-    history_.operations.push_back({.function = function,
-                                   .outcome = outcome,
-                                   .process = static_cast<std::int32_t>(number % clients),
-                                   .begin = 2 * number,
-                                   .end = 2 * (number + static_cast<std::uint32_t>(random_.below(clients))) + 1,
-                                   .value_count = static_cast<std::uint32_t>(values.size()),
-                                   .first_value = history_.values.size()});
+    history_.operations.push_back(
+        {.function = function,
+         .outcome = outcome,
+         .process = static_cast<std::int32_t>(number % clients),
+         .begin = 2 * number,
+         .end = 2 * (number + static_cast<std::uint32_t>(random_.below(clients))) + 1,
+         .value_count = static_cast<std::uint32_t>(values.size()),
+         .first_value = history_.values.size()});
     history_.values.insert(history_.values.end(), values.begin(), values.end());
   }
 
@@ -72,7 +74,8 @@ class MessagingWriter {
   void use_counter() {
     const std::int64_t amount = random_.between(0, 4);
     sum_ += amount;
-    add(messaging::Function::write, {amount}, random_.chance({1, 20}) ? checkers::Outcome::indefinite : checkers::Outcome::ok);
+    add(messaging::Function::write, {amount},
+        random_.chance({1, 20}) ? checkers::Outcome::indefinite : checkers::Outcome::ok);
     add(messaging::Function::read, {sum_});
   }
 
@@ -95,9 +98,11 @@ std::vector<Metric> messaging_metrics() {
   std::vector<Metric> metrics;
   for (const messaging::Checker checker : messaging::all_checkers()) {
     const messaging::History history = MessagingWriter().run(checker);
-    const double ms = median_ms([&] { ENSURE(check(checker, history).verdict.outcome == checkers::Verdict::Outcome::valid); });
-    metrics.push_back({.name = fmt::format("{}: {} operations, {} values", to_string(checker), history.operations.size(),
-                                           history.values.size()),
+    const double ms = median_ms([&] {
+      ENSURE(check(checker, history).verdict.outcome == checkers::Verdict::Outcome::valid);
+    });
+    metrics.push_back({.name = fmt::format("{}: {} operations, {} values", to_string(checker),
+                                           history.operations.size(), history.values.size()),
                        .value = ms,
                        .unit = "ms",
                        .at_most = bound_ms});

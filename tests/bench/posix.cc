@@ -15,7 +15,9 @@
 namespace faultline::bench {
 namespace {
 
-double seconds_of(const timespec& time) { return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) * 1e-9; }
+double seconds_of(const timespec& time) {
+  return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) * 1e-9;
+}
 
 sockaddr_in loopback(std::uint16_t port) {
   sockaddr_in address{};
@@ -76,16 +78,19 @@ Result<std::pair<OwnedFd, std::uint16_t>> listen_anywhere() {
   if (listener.number() < 0) return system_error("socket");
   sockaddr_in address = loopback(0);
   socklen_t size = sizeof address;
-  if (bind(listener.number(), reinterpret_cast<const sockaddr*>(&address), size) != 0) return system_error("bind");
+  if (bind(listener.number(), reinterpret_cast<const sockaddr*>(&address), size) != 0)
+    return system_error("bind");
   if (listen(listener.number(), 1) != 0) return system_error("listen");
-  if (getsockname(listener.number(), reinterpret_cast<sockaddr*>(&address), &size) != 0) return system_error("getsockname");
+  if (getsockname(listener.number(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
+    return system_error("getsockname");
   return std::pair(std::move(listener), static_cast<std::uint16_t>(ntohs(address.sin_port)));
 }
 
 Result<double> processor_seconds(pid_t pid) {
   clockid_t clock = CLOCK_PROCESS_CPUTIME_ID;
   timespec time{};
-  if (pid != 0 && clock_getcpuclockid(pid, &clock) != 0) return Error(Errc::not_found, "no such process");
+  if (pid != 0 && clock_getcpuclockid(pid, &clock) != 0)
+    return Error(Errc::not_found, "no such process");
   if (clock_gettime(clock, &time) != 0) return system_error("processor clock");
   return seconds_of(time);
 }

@@ -11,15 +11,19 @@ constexpr const char* stopper_script =
 
 }  // namespace
 
-Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers, const std::vector<std::string>& settings,
+Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers,
+                                             const std::vector<std::string>& settings,
                                              const std::string& parent, Duration sync_delay) {
   TemporaryDirectory directory = TRY(TemporaryDirectory::make(parent));
-  ChildProcess stopper = TRY(ChildProcess::start({"sh", "-c", stopper_script, faultline_program(), directory.path()}));
+  ChildProcess stopper =
+      TRY(ChildProcess::start({"sh", "-c", stopper_script, faultline_program(), directory.path()}));
   TRY(stopper.read_line());
   ProcessCluster cluster(std::move(directory), std::move(stopper));
-  std::vector<std::string> command{"env", "FAULTLINE_SYNC_DELAY=" + std::to_string(sync_delay.count()) + "ns",
-                                   faultline_program()};
-  command.insert(command.end(), {"cluster", "up", "--dir", cluster.directory_.path(), "--brokers", std::to_string(brokers)});
+  std::vector<std::string> command{
+      "env", "FAULTLINE_SYNC_DELAY=" + std::to_string(sync_delay.count()) + "ns",
+      faultline_program()};
+  command.insert(command.end(), {"cluster", "up", "--dir", cluster.directory_.path(), "--brokers",
+                                 std::to_string(brokers)});
   for (const std::string& setting : settings) command.push_back("--config=" + setting);
   ChildProcess up = TRY(ChildProcess::start(command));
   TRY(up.wait());
@@ -28,8 +32,8 @@ Result<ProcessCluster> ProcessCluster::start(std::int32_t brokers, const std::ve
 }
 
 Result<> ProcessCluster::find_nodes() {
-  ChildProcess status =
-      TRY(ChildProcess::start({faultline_program(), "cluster", "status", "--json", "--dir", directory_.path()}));
+  ChildProcess status = TRY(ChildProcess::start(
+      {faultline_program(), "cluster", "status", "--json", "--dir", directory_.path()}));
   std::string text;
   while (const Result<std::string> line = status.read_line()) text += *line;
   TRY(status.wait());

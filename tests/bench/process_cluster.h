@@ -18,7 +18,8 @@ class ProcessCluster {
   /// Starts the brokers and waits until all of them serve requests. Each setting is KEY=VALUE. Data
   /// is stored in `parent`, or by default in the temporary directory. Every sync takes `sync_delay`
   /// longer.
-  static Result<ProcessCluster> start(std::int32_t brokers, const std::vector<std::string>& settings,
+  static Result<ProcessCluster> start(std::int32_t brokers,
+                                      const std::vector<std::string>& settings,
                                       const std::string& parent = {}, Duration sync_delay = {});
   ProcessCluster(ProcessCluster&&) = default;
   ~ProcessCluster() { static_cast<void>(stop()); }
@@ -37,7 +38,8 @@ class ProcessCluster {
   Result<> find_nodes();
 
   TemporaryDirectory directory_;
-  ChildProcess stopper_;  // stops the cluster when it is signalled, which also happens if the benchmark is killed
+  /// stops the cluster when it is signalled, which also happens if the benchmark is killed
+  ChildProcess stopper_;
   std::vector<Endpoint> bootstrap_;
   std::vector<pid_t> pids_;
 };

@@ -31,14 +31,17 @@ void write_all(const SteadyWrites& writes, Clock::time_point begin, Replica& rep
     std::this_thread::sleep_until(begin + replica.synced.size() * tick);
     const auto come = std::min(static_cast<std::size_t>((Clock::now() - begin) / tick) + 1, pieces);
     for (std::size_t i = replica.synced.size(); i < come; ++i) {
-      if (write(replica.file.number(), piece.data(), piece.size()) != static_cast<ssize_t>(piece.size())) replica.failed = true;
+      if (write(replica.file.number(), piece.data(), piece.size()) !=
+          static_cast<ssize_t>(piece.size()))
+        replica.failed = true;
     }
     if (writes.before_sync > Duration{}) std::this_thread::sleep_for(writes.before_sync);
     if (fdatasync(replica.file.number()) != 0) replica.failed = true;
     if (replica.failed) return;
     const Clock::time_point now = Clock::now();
     while (replica.synced.size() < come)
-      replica.synced.push_back(std::chrono::duration<double>(now - begin - replica.synced.size() * tick).count());
+      replica.synced.push_back(
+          std::chrono::duration<double>(now - begin - replica.synced.size() * tick).count());
   }
 }
 
@@ -55,14 +58,18 @@ Result<Samples> raw_log_latencies(const SteadyWrites& writes) {
   const Clock::time_point begin = Clock::now();
   {
     std::vector<std::jthread> threads;
-    for (Replica& replica : replicas) threads.emplace_back([&] { write_all(writes, begin, replica); });
+    for (Replica& replica : replicas)
+      threads.emplace_back([&] { write_all(writes, begin, replica); });
   }
-  if (std::ranges::any_of(replicas, &Replica::failed)) return Error(Errc::io_error, "writing to " + directory.path());
+  if (std::ranges::any_of(replicas, &Replica::failed))
+    return Error(Errc::io_error, "writing to " + directory.path());
   Samples latencies;
   for (std::size_t first = 0; first < replicas.size(); first += writes.replicas) {
-    for (std::size_t piece = writes.warm_up_ticks; piece < writes.warm_up_ticks + writes.ticks; ++piece) {
+    for (std::size_t piece = writes.warm_up_ticks; piece < writes.warm_up_ticks + writes.ticks;
+         ++piece) {
       double slowest = 0;
-      for (std::size_t i = 0; i < writes.replicas; ++i) slowest = std::max(slowest, replicas[first + i].synced[piece]);
+      for (std::size_t i = 0; i < writes.replicas; ++i)
+        slowest = std::max(slowest, replicas[first + i].synced[piece]);
       latencies.push_back(slowest);
     }
   }

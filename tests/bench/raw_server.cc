@@ -35,7 +35,8 @@ MutableBytes writable_bytes_of(T& value) {
 /// What the forked process does with one connection.
 class RawConnection {
  public:
-  RawConnection(int socket, int file, std::uint64_t& file_end) : socket_(socket), file_(file), file_end_(file_end) {}
+  RawConnection(int socket, int file, std::uint64_t& file_end)
+      : socket_(socket), file_(file), file_end_(file_end) {}
 
   /// Returns only with an error: closed when the client has gone.
   Error serve() {
@@ -52,14 +53,16 @@ class RawConnection {
     if (body_.size() < head.body_bytes) body_.resize(head.body_bytes);
     const MutableBytes body(body_.data(), head.body_bytes);
     TRY(receive_all(socket_, body));
-    return head.order == RawOrder::read ? respond_to_read(body) : respond_to_write(body, head.order);
+    return head.order == RawOrder::read ? respond_to_read(body)
+                                        : respond_to_write(body, head.order);
   }
 
   Result<> respond_to_write(Bytes body, RawOrder order) {
     std::array<std::uint8_t, raw_response_bytes> response{};
     const std::uint32_t checksum = crc32c(body);
     std::memcpy(response.data(), &checksum, sizeof checksum);
-    if (pwrite(file_, body.data(), body.size(), static_cast<off_t>(file_end_)) != static_cast<ssize_t>(body.size()))
+    if (pwrite(file_, body.data(), body.size(), static_cast<off_t>(file_end_)) !=
+        static_cast<ssize_t>(body.size()))
       return system_error("write");
     file_end_ += body.size();
     if (order == RawOrder::write_and_sync_slowly) usleep(slow_sync_us);
@@ -70,9 +73,10 @@ class RawConnection {
   Result<> respond_to_read(Bytes body) {
     ReadOrder wanted;
     std::memcpy(&wanted, body.data(), sizeof wanted);
-    if (piece_.size() < wanted.bytes + raw_response_bytes) piece_.resize(wanted.bytes + raw_response_bytes);
-    if (pread(file_, piece_.data() + raw_response_bytes, wanted.bytes, static_cast<off_t>(wanted.offset)) !=
-        static_cast<ssize_t>(wanted.bytes)) {
+    if (piece_.size() < wanted.bytes + raw_response_bytes)
+      piece_.resize(wanted.bytes + raw_response_bytes);
+    if (pread(file_, piece_.data() + raw_response_bytes, wanted.bytes,
+              static_cast<off_t>(wanted.offset)) != static_cast<ssize_t>(wanted.bytes)) {
       return system_error("read");
     }
     const std::uint32_t checksum = crc32c(Bytes(piece_).subspan(raw_response_bytes, wanted.bytes));
@@ -110,7 +114,9 @@ Result<RawServer> RawServer::start() {
   return RawServer(std::move(directory), ChildProcess::adopt(pid), port);
 }
 
-Result<RawClient> RawClient::connect(const RawServer& server) { return RawClient(TRY(connect_to(server.port()))); }
+Result<RawClient> RawClient::connect(const RawServer& server) {
+  return RawClient(TRY(connect_to(server.port())));
+}
 
 Result<> RawClient::write(Bytes body, RawOrder order, std::size_t count, std::size_t in_flight) {
   std::vector<std::uint8_t> frame(sizeof(FrameHead) + body.size());
@@ -119,13 +125,15 @@ Result<> RawClient::write(Bytes body, RawOrder order, std::size_t count, std::si
   std::memcpy(frame.data() + sizeof head, body.data(), body.size());
   std::array<std::uint8_t, raw_response_bytes> response;
   for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
-    for (; sent < count && sent - responded < in_flight; ++sent) TRY(send_all(socket_.number(), frame));
+    for (; sent < count && sent - responded < in_flight; ++sent)
+      TRY(send_all(socket_.number(), frame));
     TRY(receive_all(socket_.number(), response));
   }
   return {};
 }
 
-Result<> RawClient::read(std::uint64_t first, std::size_t bytes, std::size_t count, std::size_t in_flight) {
+Result<> RawClient::read(std::uint64_t first, std::size_t bytes, std::size_t count,
+                         std::size_t in_flight) {
   std::vector<std::uint8_t> response(raw_response_bytes + bytes);
   for (std::size_t sent = 0, responded = 0; responded < count; ++responded) {
     for (; sent < count && sent - responded < in_flight; ++sent) {

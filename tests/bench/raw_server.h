@@ -7,7 +7,8 @@
 //   write            receive the body, compute its checksum, append it to a file, answer 16 bytes
 //   write and sync   the same, and fdatasync()
 //   ... slowly       the same, and 2 ms of sleep before the sync
-//   read             the body is where to read and how much: read that from the file, compute its checksum, send it
+//   read             the body is where to read and how much: read that from the file, compute its
+//                    checksum, send it
 #pragma once
 
 #include <cstdint>

@@ -6,14 +6,15 @@
 namespace faultline::bench {
 
 Result<> in_real_world(const std::function<Result<>(Env&)>& body) {
-  const std::unique_ptr<RealWorld> world =
-      TRY(RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
+  const std::unique_ptr<RealWorld> world = TRY(
+      RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));
   Result<> ended;
   world->run([&](Env& env) { ended = body(env); });
   return ended;
 }
 
-Result<> all_at_once(Env& env, std::int32_t count, const std::function<Result<>(std::int32_t)>& work) {
+Result<> all_at_once(Env& env, std::int32_t count,
+                     const std::function<Result<>(std::int32_t)>& work) {
   Result<> outcome;
   TaskGroup fibers(env.tasks);
   for (std::int32_t i = 0; i < count; ++i) {
@@ -28,8 +29,8 @@ Result<> all_at_once(Env& env, std::int32_t count, const std::function<Result<>(
   return outcome;
 }
 
-Result<> create_topic(Env& env, const client::ClusterConfig& cluster, const std::string& name, std::int32_t partitions,
-                      std::int16_t replicas) {
+Result<> create_topic(Env& env, const client::ClusterConfig& cluster, const std::string& name,
+                      std::int32_t partitions, std::int16_t replicas) {
   client::Admin admin(env, cluster);
   client::NewTopic topic;
   topic.name = name;

@@ -28,10 +28,11 @@ Result<T> plain(client::ClientResult<T> result) {
 
 /// Runs `work(0)` to `work(count - 1)` concurrently. If any calls fail, returns one of their
 /// errors.
-Result<> all_at_once(Env& env, std::int32_t count, const std::function<Result<>(std::int32_t)>& work);
+Result<> all_at_once(Env& env, std::int32_t count,
+                     const std::function<Result<>(std::int32_t)>& work);
 
 /// Creates a topic whose min.insync.replicas is a majority of its replicas.
-Result<> create_topic(Env& env, const client::ClusterConfig& cluster, const std::string& name, std::int32_t partitions,
-                      std::int16_t replicas = 3);
+Result<> create_topic(Env& env, const client::ClusterConfig& cluster, const std::string& name,
+                      std::int32_t partitions, std::int16_t replicas = 3);
 
 }  // namespace faultline::bench

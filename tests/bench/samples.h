@@ -14,7 +14,8 @@ using Samples = std::vector<double>;
 /// of the samples do not exceed. Requires: there is at least one sample.
 inline double percentile(Samples samples, double share) {
   std::sort(samples.begin(), samples.end());
-  const auto rank = static_cast<std::size_t>(std::ceil(share * static_cast<double>(samples.size())));
+  const auto rank =
+      static_cast<std::size_t>(std::ceil(share * static_cast<double>(samples.size())));
   return samples[std::max<std::size_t>(rank, 1) - 1];
 }
 

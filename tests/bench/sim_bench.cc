@@ -28,7 +28,8 @@ void serve(Env& env, const StreamLoad& load, Progress& progress) {
       std::vector<std::uint8_t> buffer(load.message_bytes);
       for (std::uint64_t message = 0; message < progress.per_pair; ++message) {
         MutableBytes rest(buffer);
-        while (!rest.empty()) rest = rest.subspan(stream->read_some(rest, env.clock.now() + 30s).value());
+        while (!rest.empty())
+          rest = rest.subspan(stream->read_some(rest, env.clock.now() + 30s).value());
         ++progress.received;
       }
     });
@@ -45,7 +46,8 @@ void drive(Env& env, const StreamLoad& load, const Progress& progress) {
       for (std::uint64_t sent = 0; sent < progress.per_pair; ++sent) {
         Bytes rest(message);
         while (!rest.empty())
-          rest = rest.subspan(stream->write_some(std::span<const Bytes>(&rest, 1), env.clock.now() + 30s).value());
+          rest = rest.subspan(
+              stream->write_some(std::span<const Bytes>(&rest, 1), env.clock.now() + 30s).value());
       }
     });
   }

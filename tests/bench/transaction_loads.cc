@@ -24,32 +24,40 @@ class TransactionSender {
         cluster_(target.env, target.cluster, id),
         coordinator_(cluster_, client::CoordinatorKind::transaction, id) {}
 
-  /// Ten records of 100 bytes to each of `count` partitions, with acks=all. Plain, until transact() is called.
+  /// Ten records of 100 bytes to each of `count` partitions, with acks=all. Plain, until transact()
+  /// is called.
   Result<> produce(std::int32_t first, std::int32_t count) {
     std::map<std::int32_t, protocol::ProduceRequest::Topic> by_leader;
     for (std::int32_t i = first; i < first + count; ++i) {
-      const client::Leader leader = TRY(plain(cluster_.leader({topic, i % partitions}, target_.deadline())));
+      const client::Leader leader =
+          TRY(plain(cluster_.leader({topic, i % partitions}, target_.deadline())));
       by_leader[leader.broker].name = topic;
       by_leader[leader.broker].partition_data.push_back({i % partitions, batch()});
     }
-    return all_at_once(target_.env, static_cast<std::int32_t>(by_leader.size()), [&](std::int32_t i) {
-      const auto entry = std::next(by_leader.begin(), i);
-      return plain(cluster_.retrying(target_.deadline(), [&] { return send(entry->first, entry->second); }));
-    });
+    return all_at_once(
+        target_.env, static_cast<std::int32_t>(by_leader.size()), [&](std::int32_t i) {
+          const auto entry = std::next(by_leader.begin(), i);
+          return plain(cluster_.retrying(target_.deadline(),
+                                         [&] { return send(entry->first, entry->second); }));
+        });
   }
 
   Result<> transact(std::int32_t first, std::int32_t count) {
-    if (!options_.transactional) TRY(get_epoch(protocol::InitProducerIdRequest{coordinator_.key(), 60'000}));
+    if (!options_.transactional)
+      TRY(get_epoch(protocol::InitProducerIdRequest{coordinator_.key(), 60'000}));
     TRY(produce(first, count));
-    return get_epoch(protocol::EndTxnRequest{coordinator_.key(), options_.producer_id, options_.producer_epoch, true});
+    return get_epoch(protocol::EndTxnRequest{coordinator_.key(), options_.producer_id,
+                                             options_.producer_epoch, true});
   }
 
  private:
   template <class Request>
   Result<> get_epoch(const Request& request) {
     const auto response = TRY(plain(coordinator_.ask(request, {target_.deadline()})));
-    options_ = {
-        .producer_id = response.producer_id, .producer_epoch = response.producer_epoch, .base_sequence = 0, .transactional = true};
+    options_ = {.producer_id = response.producer_id,
+                .producer_epoch = response.producer_epoch,
+                .base_sequence = 0,
+                .transactional = true};
     return {};
   }
 
@@ -63,9 +71,11 @@ class TransactionSender {
   client::ClientResult<> send(std::int32_t broker, const protocol::ProduceRequest::Topic& batches) {
     protocol::ProduceRequest request{std::nullopt, -1, 30'000, {batches}};
     if (options_.transactional) request.transactional_id = coordinator_.key();
-    const auto response = TRY(cluster_.call(broker, request, {target_.deadline(), protocol::last_produce_version_by_name}));
+    const auto response = TRY(cluster_.call(
+        broker, request, {target_.deadline(), protocol::last_produce_version_by_name}));
     for (const auto& partition : response.responses.at(0).partition_responses) {
-      if (partition.error_code != protocol::ErrorCode::none) return client::ClientError(partition.error_code, "Produce");
+      if (partition.error_code != protocol::ErrorCode::none)
+        return client::ClientError(partition.error_code, "Produce");
     }
     return {};
   }
@@ -84,19 +94,23 @@ Result<> measure_producer_transactions(const LoadTarget& target, BenchResult& re
   constexpr std::int32_t all = TransactionSender::partitions;
   TRY(create_topic(target.env, target.cluster, TransactionSender::topic, all));
   std::deque<TransactionSender> senders;
-  for (std::int32_t i = 0; i < producers; ++i) senders.emplace_back(target, "bench-" + std::to_string(i));
+  for (std::int32_t i = 0; i < producers; ++i)
+    senders.emplace_back(target, "bench-" + std::to_string(i));
   const auto transact = [&](std::int32_t clients, std::int32_t partitions) {
-    return repeat_operation(target, clients,
-                            [&](std::int32_t i) { return senders[static_cast<std::size_t>(i)].transact(i, partitions); });
+    return repeat_operation(target, clients, [&](std::int32_t i) {
+      return senders[static_cast<std::size_t>(i)].transact(i, partitions);
+    });
   };
   // The loads with many producers come first: all topics exist during both measurements of latency.
   const double narrow = rate_of(TRY(transact(producers, 1)));
   const double wide = rate_of(TRY(transact(producers, all)));
   TransactionSender plain_sender(target, "plain");
-  const Samples plain_times = TRY(repeat_operation(target, 1, [&](std::int32_t) { return plain_sender.produce(0, all); }));
+  const Samples plain_times =
+      TRY(repeat_operation(target, 1, [&](std::int32_t) { return plain_sender.produce(0, all); }));
   const double plain_ms = percentile(plain_times, 0.99) * 1e3;
   const double transaction_ms = percentile(TRY(transact(1, all)), 0.99) * 1e3;
-  result.metrics.push_back({"transactions of 64 producers, one partition each", narrow, "1/s", 5000});
+  result.metrics.push_back(
+      {"transactions of 64 producers, one partition each", narrow, "1/s", 5000});
   result.metrics.push_back({"the same with ten partitions each", wide, "1/s"});
   result.metrics.push_back({"100 records to 10 partitions, acks=all, p99", plain_ms, "ms"});
   result.metrics.push_back({"the same as a transaction, p99", transaction_ms, "ms"});

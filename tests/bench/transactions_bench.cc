@@ -35,7 +35,8 @@ class Generator {
     for (std::size_t i = 0; i < active_keys; ++i) keys_.push_back(fresh_key());
     for (std::size_t i = 0; i < clients; ++i) idle_.push_back(static_cast<std::int32_t>(i));
     for (std::uint32_t begun = 0; begun < transactions || !open_.empty();) {
-      const bool begin = begun < transactions && !idle_.empty() && (open_.empty() || random_.chance({1, 2}));
+      const bool begin =
+          begun < transactions && !idle_.empty() && (open_.empty() || random_.chance({1, 2}));
       if (begin) {
         const std::int32_t client = take(idle_);
         open_.emplace_back(builder_.invoke(client, begun++), client);
@@ -83,11 +84,13 @@ class Generator {
   std::vector<std::pair<TransactionId, std::int32_t>> open_;
 };
 
-// Each of `count` overlapping transactions misses what the next one appends, and the last what the first one does.
+// Each of `count` overlapping transactions misses what the next one appends, and the last what the
+// first one does.
 TransactionHistory ring(std::uint32_t count) {
   TransactionHistoryBuilder builder;
   std::vector<TransactionId> ids;
-  for (std::uint32_t i = 0; i < count; ++i) ids.push_back(builder.invoke(static_cast<std::int32_t>(i), i));
+  for (std::uint32_t i = 0; i < count; ++i)
+    ids.push_back(builder.invoke(static_cast<std::int32_t>(i), i));
   for (std::uint32_t i = 0; i < count; ++i) {
     builder.append(builder.key(std::to_string(i)), Value(1));
     builder.read_list(builder.key(std::to_string((i + 1) % count)), {});
@@ -96,7 +99,8 @@ TransactionHistory ring(std::uint32_t count) {
   return std::move(builder).take();
 }
 
-double milliseconds(const TransactionHistory& history, std::uint32_t runs, Verdict::Outcome expected) {
+double milliseconds(const TransactionHistory& history, std::uint32_t runs,
+                    Verdict::Outcome expected) {
   const auto check = [&] { ENSURE(check_transactions(history, {}).verdict.outcome == expected); };
   if (runs > 1) return median_ms(check);
   const std::clock_t started = std::clock();
@@ -109,16 +113,18 @@ double milliseconds(const TransactionHistory& history, std::uint32_t runs, Verdi
 std::vector<Metric> transactions_metrics() {
   std::vector<Metric> metrics;
   const auto at_most = [&](std::string name, double value, std::string unit, double bound) {
-    metrics.push_back({.name = std::move(name), .value = value, .unit = std::move(unit), .at_most = bound});
+    metrics.push_back(
+        {.name = std::move(name), .value = value, .unit = std::move(unit), .at_most = bound});
   };
-  at_most("transactions, one component of 10,000, shortest cycle", milliseconds(ring(10'000), 5, Verdict::Outcome::invalid), "ms",
-          5000);
+  at_most("transactions, one component of 10,000, shortest cycle",
+          milliseconds(ring(10'000), 5, Verdict::Outcome::invalid), "ms", 5000);
   // A million a second, at every size. The largest runs once: it is long enough to need no median.
-  at_most("transactions, list-append, 100,000", milliseconds(Generator().run(100'000), 5, Verdict::Outcome::valid), "ms", 100);
-  at_most("transactions, list-append, 1,000,000", milliseconds(Generator().run(1'000'000), 5, Verdict::Outcome::valid), "ms",
-          1000);
-  at_most("transactions, list-append, 10,000,000", milliseconds(Generator().run(10'000'000), 1, Verdict::Outcome::valid), "ms",
-          10'000);
+  at_most("transactions, list-append, 100,000",
+          milliseconds(Generator().run(100'000), 5, Verdict::Outcome::valid), "ms", 100);
+  at_most("transactions, list-append, 1,000,000",
+          milliseconds(Generator().run(1'000'000), 5, Verdict::Outcome::valid), "ms", 1000);
+  at_most("transactions, list-append, 10,000,000",
+          milliseconds(Generator().run(10'000'000), 1, Verdict::Outcome::valid), "ms", 10'000);
   at_most("transactions, peak memory with the 10,000,000 in it", peak_memory_mb(), "MB", 4096);
   return metrics;
 }

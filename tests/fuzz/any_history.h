@@ -10,11 +10,11 @@
 
 #include "base/check.h"
 #include "checkers/formats/convert/convert.h"
-#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/convert/to_messaging.h"
 #include "checkers/formats/convert/to_operations.h"
 #include "checkers/formats/convert/to_transactions.h"
+#include "checkers/formats/read/event_reader.h"
 #include "checkers/formats/workload.h"
 
 namespace faultline::formats {
@@ -34,7 +34,8 @@ inline std::string all_events(Format format, TextInput& input) {
 
 // Returns the result of `converter`, or nothing if the converter refused an event.
 template <class Converter>
-auto check_text_as(Format format, std::string_view text, Converter converter) -> std::optional<decltype(std::move(converter).take())> {
+auto check_text_as(Format format, std::string_view text, Converter converter)
+    -> std::optional<decltype(std::move(converter).take())> {
   TextInput input(text, "fuzz");
   const auto reader = make_reader(format, input);
   Event event;
@@ -51,12 +52,14 @@ auto check_text_as(Format format, std::string_view text, Converter converter) ->
 // or return an error.
 inline void write_again(Format format, std::string_view text) {
   for (const Workload& workload :
-       {Workload{WorkloadKind::log}, Workload{WorkloadKind::list_append}, Workload{WorkloadKind::rw_register},
-        Workload{WorkloadKind::model, Model::register_}, Workload{WorkloadKind::model, Model::set}}) {
+       {Workload{WorkloadKind::log}, Workload{WorkloadKind::list_append},
+        Workload{WorkloadKind::rw_register}, Workload{WorkloadKind::model, Model::register_},
+        Workload{WorkloadKind::model, Model::set}}) {
     for (const Format to : all_formats()) {
       TextInput input(text, "fuzz");
       const auto reader = make_reader(format, input);
-      const Result<LeftOut> done = convert(*reader, format, to, {.workload = workload, .lossy = true}, [](std::string_view) {});
+      const Result<LeftOut> done = convert(
+          *reader, format, to, {.workload = workload, .lossy = true}, [](std::string_view) {});
       ENSURE(done.has_value() || !done.error().detail.empty());
     }
   }
@@ -81,7 +84,8 @@ inline int fuzz_history(Format format, const std::uint8_t* data, std::size_t siz
   for (const Model model : all_models()) check_text_as(format, text, OperationConverter(model));
   for (const bool lists : {true, false}) check_text_as(format, text, TransactionConverter(lists));
   for (const messaging::Checker checker : messaging::all_checkers()) {
-    if (const auto read = check_text_as(format, text, MessagingConverter(checker))) messaging::check(checker, *read);
+    if (const auto read = check_text_as(format, text, MessagingConverter(checker)))
+      messaging::check(checker, *read);
   }
   write_again(format, text);
   TextInput input(text, "fuzz");

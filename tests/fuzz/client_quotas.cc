@@ -25,7 +25,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ENSURE(image.apply(changes->front()).has_value());
     protocol::DescribeClientQuotasRequest filter{{}, true};
     for (const auto& [type, name] : entry.entity)
-      filter.components.push_back({type, name ? protocol::QuotaMatch::exact : protocol::QuotaMatch::by_default, name});
+      filter.components.push_back(
+          {type, name ? protocol::QuotaMatch::exact : protocol::QuotaMatch::by_default, name});
     ENSURE(quota::describe_quotas(image.quotas(), filter).value().size() == 1);
   }
   return 0;

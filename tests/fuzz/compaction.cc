@@ -17,13 +17,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   protocol::BatchBuilder builder;
   while (builder.count() <= data[0] % 4) builder.append(0, std::nullopt, std::nullopt);
-  protocol::BatchView batch = protocol::BatchView::parse(std::move(builder).build().value()).value();
+  protocol::BatchView batch =
+      protocol::BatchView::parse(std::move(builder).build().value()).value();
   batch = batch.with_records(protocol::Codec::none, bytes.subspan(1));
   if (!protocol::check_produced(batch.bytes(), {})) return 0;
   // No batch that a broker accepts may stop its cleaner.
   const replication::ProducerStates producers;
   for (const std::int64_t clean_end : {std::int64_t{0}, batch.next_offset()}) {
-    compaction::RecordFilter filter({.clean_end = clean_end, .map = {.bytes_max = 1000}}, producers);
+    compaction::RecordFilter filter({.clean_end = clean_end, .map = {.bytes_max = 1000}},
+                                    producers);
     ENSURE(filter.note(batch).value());
     batch = filter.apply(batch, {.now_ms = 1'700'000'000'000}).value();
     ENSURE(protocol::read_records(batch).has_value());

@@ -35,15 +35,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   RandomStream random;
   coordinator::Step step{Time(), 0, image, random};
   machine.loaded(step);
-  (void)machine.heartbeat(step, {"g", "new", 0, {}, {}, 1000, std::vector<std::string>{"t"}, {}, {}, {}}, {});
-  machine.join(step, {"g", 10'000, 1000, "", {}, "consumer", {{"range", protocol::encode_subscription({})}}, {}}, {},
-               machine.deferred().open());
+  (void)machine.heartbeat(
+      step, {"g", "new", 0, {}, {}, 1000, std::vector<std::string>{"t"}, {}, {}, {}}, {});
+  machine.join(
+      step,
+      {"g", 10'000, 1000, "", {}, "consumer", {{"range", protocol::encode_subscription({})}}, {}},
+      {}, machine.deferred().open());
   machine.describe_classic("g", 0);
   machine.describe_consumer(step, "g");
   for (int month = 0; month < 4; ++month) {
     for (step.now += 30 * 24h; machine.next_deadline() <= step.now;) machine.tick(step);
   }
   ENSURE(machine.delete_group(step, "g") != ErrorCode::non_empty_group);
-  for (const coordinator::StateRecord& record : step.records) ENSURE(group::decode({record.key, record.value}).has_value());
+  for (const coordinator::StateRecord& record : step.records)
+    ENSURE(group::decode({record.key, record.value}).has_value());
   return 0;
 }

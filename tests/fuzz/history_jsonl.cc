@@ -9,7 +9,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace faultline;
   using namespace faultline::checkers;
   using namespace faultline::formats;
-  const auto history = read_history(std::string_view(reinterpret_cast<const char*>(data), size), "fuzz");
+  const auto history =
+      read_history(std::string_view(reinterpret_cast<const char*>(data), size), "fuzz");
   if (!history) {
     ENSURE(history.error().detail.starts_with("fuzz:"));
     return 0;

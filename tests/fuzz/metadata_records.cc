@@ -8,7 +8,8 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
-  const Result<std::vector<metadata::Record>> records = metadata::decode(Slice::copy_of(Bytes(data, size)));
+  const Result<std::vector<metadata::Record>> records =
+      metadata::decode(Slice::copy_of(Bytes(data, size)));
   if (!records) return 0;
   const Result<std::vector<metadata::Record>> again = metadata::decode(metadata::encode(*records));
   ENSURE(again.has_value());

@@ -7,7 +7,8 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
   (void)ProducerCheckpoint::decode(Bytes(data, size));
-  const Result<ProducerCheckpoint> checkpoint = ProducerCheckpoint::decode(codec::seal_checkpoint(as_text(Bytes(data, size))));
+  const Result<ProducerCheckpoint> checkpoint =
+      ProducerCheckpoint::decode(codec::seal_checkpoint(as_text(Bytes(data, size))));
   if (!checkpoint) return 0;
   const Result<ProducerCheckpoint> again = ProducerCheckpoint::decode(checkpoint->encode());
   ENSURE(again.has_value());

@@ -20,7 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)identity.of_record({"", "", std::string(text)});
   (void)identity.confirmed_by(text);
 
-  const std::string halves[] = {std::string(text.substr(0, size / 2)), std::string(text.substr(size / 2))};
+  const std::string halves[] = {std::string(text.substr(0, size / 2)),
+                                std::string(text.substr(size / 2))};
   for (const auto& [protocol, name] : names_of(harness::Protocol{})) {
     const std::unique_ptr<harness::WireProtocol> wire = make_wire_protocol(protocol);
     for (const bool is_swapped : {false, true}) {
@@ -42,12 +43,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   harness::Program plain;
   plain.writes = {"out"};
   const harness::WrittenRecord records[] = {{"out", "", halves[0]}, {"out", "", halves[1]}};
-  (void)with_comparisons(harness::Identity::of(plain).value(), plain, {{records, 1}, {records + 1, 1}});
+  (void)with_comparisons(harness::Identity::of(plain).value(), plain,
+                         {{records, 1}, {records + 1, 1}});
 
   codec::Reader reader(Slice::copy_of(Bytes(data, size)));
   const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
   if (!header || !protocol::api_info(header->api_key).has(header->api_version)) return 0;
-  if (const auto request = protocol::request_of(header->api_key).decode(reader, header->api_version)) {
+  if (const auto request =
+          protocol::request_of(header->api_key).decode(reader, header->api_version)) {
     harness::Exchange exchange{.api = header->api_key};
     harness::WireLog(identity).read_request(exchange, *request);
     (void)action_in(exchange);

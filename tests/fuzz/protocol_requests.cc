@@ -15,7 +15,8 @@ void check_message(const AnyMessage& kind, const Slice& body, Version version) {
   reader.be_lenient();  // as a broker reads; the second decoding is strict
   const Result<AnyMessage::Object> message = kind.decode(reader, version);
   if (message.has_error()) {
-    ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed || message.error() == Errc::too_large);
+    ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed ||
+           message.error() == Errc::too_large);
     return;
   }
   Reader strict(kind.encode(*message, version));
@@ -43,7 +44,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   const ApiInfo& api = apis[choice % apis.size()];
-  check_message(choice < apis.size() ? request_of(api.key) : response_of(api.key), body,
-                static_cast<Version>(api.min_version + data[1] % (api.max_version - api.min_version + 1)));
+  check_message(
+      choice < apis.size() ? request_of(api.key) : response_of(api.key), body,
+      static_cast<Version>(api.min_version + data[1] % (api.max_version - api.min_version + 1)));
   return 0;
 }

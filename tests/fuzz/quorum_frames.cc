@@ -10,8 +10,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Slice frame = Slice::copy_of(Bytes(data, size));
   const Result<ClusterMessage> message = decode_message(frame);
   if (message.has_error()) {
-    ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed || message.error() == Errc::too_large ||
-           message.error() == Errc::unsupported);
+    ENSURE(message.error() == Errc::truncated || message.error() == Errc::malformed ||
+           message.error() == Errc::too_large || message.error() == Errc::unsupported);
     return 0;
   }
   ENSURE(is_message_frame(frame));

@@ -17,8 +17,10 @@ constexpr std::size_t decompressed_bytes_max = 1 << 20;
 
 void check_batch(const BatchView& batch) {
   const Result<std::vector<Record>> records = read_records(batch, decompressed_bytes_max);
-  if (records.has_value()) ENSURE(static_cast<std::int64_t>(records->size()) == std::max(batch.count(), 0));
-  const Result<ProducedBatch> produced = check_produced(batch.bytes(), {.decompressed_bytes_max = decompressed_bytes_max});
+  if (records.has_value())
+    ENSURE(static_cast<std::int64_t>(records->size()) == std::max(batch.count(), 0));
+  const Result<ProducedBatch> produced =
+      check_produced(batch.bytes(), {.decompressed_bytes_max = decompressed_bytes_max});
   if (produced.has_error()) {
     ENSURE(produce_error_code(produced.error().code) != ErrorCode::unknown_server_error);
     return;

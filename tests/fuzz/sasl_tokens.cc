@@ -34,15 +34,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view input = as_text(Bytes(data, size));
   const std::vector<std::string_view> tokens = split(input, '\xff');
 
-  try_login([](std::string_view token) { return check_plain(token, {{"user_a", "\xff"}}); }, tokens);
-  try_login(BearerServer([](std::string_view jwt) { return check_jwt(jwt, keys, {}, WallTime()); }), tokens);
+  try_login([](std::string_view token) { return check_plain(token, {{"user_a", "\xff"}}); },
+            tokens);
+  try_login(BearerServer([](std::string_view jwt) { return check_jwt(jwt, keys, {}, WallTime()); }),
+            tokens);
   for (const Mechanism mechanism : {Mechanism::scram_sha_256, Mechanism::scram_sha_512}) {
     const auto find = [&](std::string_view user) {
-      return user == "a" ? std::optional(credential_of(mechanism, "salted", "salt", iterations_min)) : std::nullopt;
+      return user == "a" ? std::optional(credential_of(mechanism, "salted", "salt", iterations_min))
+                         : std::nullopt;
     };
     try_login(ScramServer(mechanism, find, "server", "secret"), tokens);
     ScramClient client(mechanism, "a", "client");
-    static_cast<void>(client.final_message(tokens.front(), [](std::string_view, std::int32_t) { return "salted"; }));
+    static_cast<void>(client.final_message(
+        tokens.front(), [](std::string_view, std::int32_t) { return "salted"; }));
     ENSURE(!client.check_signature(tokens.back()));
   }
   static_cast<void>(parse_jaas(input));

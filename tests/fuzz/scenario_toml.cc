@@ -10,10 +10,11 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;
-  const harness::ReadScenario first = harness::read_scenario(harness::application_system(), as_text({data, size}), "fuzz");
+  const harness::ReadScenario first =
+      harness::read_scenario(harness::application_system(), as_text({data, size}), "fuzz");
   if (!first.problems.empty()) return 0;
-  const harness::ReadScenario second =
-      harness::read_scenario(harness::application_system(), harness::write_scenario(first.scenario), "fuzz");
+  const harness::ReadScenario second = harness::read_scenario(
+      harness::application_system(), harness::write_scenario(first.scenario), "fuzz");
   ENSURE(second.problems.empty());
   ENSURE(second.scenario == first.scenario);
   return 0;

@@ -25,7 +25,9 @@ class ScriptedStream final : public Stream {
     input_ = input_.subspan(count);
     return count;
   }
-  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override { return pieces.front().size(); }
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
+    return pieces.front().size();
+  }
   Result<> shutdown_write() override { return {}; }
   void reset() override {}
   bool peer_has_ended() override { return true; }
@@ -40,16 +42,20 @@ class ScriptedStream final : public Stream {
 
 void serve(Env& env, Bytes input) {
   const WallTime now = env.clock.wall_now();
-  const tls::Identity authority = *tls::make_authority(env.secrets, {"authority", {}, now - 1h, now + 1h});
-  const tls::Identity identity = *tls::issue_certificate(env.secrets, authority, {"server", {}, now - 1h, now + 1h});
+  const tls::Identity authority =
+      *tls::make_authority(env.secrets, {"authority", {}, now - 1h, now + 1h});
+  const tls::Identity identity =
+      *tls::issue_certificate(env.secrets, authority, {"server", {}, now - 1h, now + 1h});
   const std::uint8_t choices = input.front();
   const tls::Settings settings{.key = {.text = identity.key},
                                .chain = {.text = identity.certificate},
                                .trust = {.text = authority.certificate},
                                .client_auth = static_cast<tls::ClientAuth>((choices & 3) % 3),
                                .allows_plaintext = (choices & 4) != 0};
-  const std::unique_ptr<tls::Context> context = *tls::Context::open(env, tls::Role::server, settings);
-  std::unique_ptr<Stream> stream = std::make_unique<ScriptedStream>(input.subspan(1), std::size_t{4096} >> (choices >> 3) % 13);
+  const std::unique_ptr<tls::Context> context =
+      *tls::Context::open(env, tls::Role::server, settings);
+  std::unique_ptr<Stream> stream =
+      std::make_unique<ScriptedStream>(input.subspan(1), std::size_t{4096} >> (choices >> 3) % 13);
   tls::TlsStream* const secure = context->accept(stream);
   if (!secure->handshake(no_deadline)) return;
   ENSURE(!secure->client_name());  // no input has the key of a trusted certificate
@@ -66,7 +72,8 @@ void serve(Env& env, Bytes input) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   sim::World world({.seed = 1});
-  const sim::NodeId node = world.add_node("server", {}, [&](Env& env) { serve(env, {data, size}); });
+  const sim::NodeId node =
+      world.add_node("server", {}, [&](Env& env) { serve(env, {data, size}); });
   world.run_for(1s);
   ENSURE(!world.is_running(node));
   return 0;

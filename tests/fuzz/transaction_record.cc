@@ -11,7 +11,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ENSURE(transaction::decode_key(transaction::encode_key(*id)).value() == *id);
   const Result<transaction::Transaction> transaction = transaction::decode_value(bytes);
   if (!transaction) return 0;
-  ENSURE(transaction::decode_value(transaction::encode_value(*transaction)).value() == *transaction);
+  ENSURE(transaction::decode_value(transaction::encode_value(*transaction)).value() ==
+         *transaction);
 
   transaction::Commons commons{.timeout_max = 60s, .id_expiration = 60s};
   transaction::TransactionMachine machine(commons);

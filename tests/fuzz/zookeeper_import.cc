@@ -1,8 +1,9 @@
 // Treats arbitrary bytes as Apache ZooKeeper's files. The files must either be refused as corrupt
 // or give a state that a server can run on.
 //
-// The bytes are tried as a snapshot and as a transaction log. Few mutations pass a checksum, so the bytes are also read as a list
-// of buffers: the content of a snapshot, and then transactions. The fuzzer makes files with the right checksums of them.
+// The bytes are tried as a snapshot and as a transaction log. Few mutations pass a checksum, so the
+// bytes are also read as a list of buffers: the content of a snapshot, and then transactions. The
+// fuzzer makes files with the right checksums of them.
 #include <zlib.h>
 
 #include <array>
@@ -22,13 +23,16 @@ constexpr std::int32_t file_version = 2;
 constexpr std::int64_t database = 0;
 constexpr std::int8_t end_of_record = 0x42;
 
-std::int64_t checksum_of(const Slice& bytes) { return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size())); }
+std::int64_t checksum_of(const Slice& bytes) {
+  return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size()));
+}
 
 /// `content`: the sessions, the ACLs and the znodes.
 Slice snapshot_file(const Slice& content) {
   codec::Encoder header;
   JuteWriter{header}(snapshot_magic, file_version, database);
-  const Slice summed = concatenate(std::array{joined(std::move(header)), content, to_jute(std::string("/"))});
+  const Slice summed =
+      concatenate(std::array{joined(std::move(header)), content, to_jute(std::string("/"))});
   return concatenate(std::array{summed, to_jute(checksum_of(summed))});
 }
 
@@ -36,7 +40,8 @@ Slice log_file(JuteReader& transactions) {
   codec::Encoder file;
   JuteWriter writer(file);
   writer(log_magic, file_version, database);
-  for (Slice transaction; transactions(transaction);) writer(checksum_of(transaction), transaction, end_of_record);
+  for (Slice transaction; transactions(transaction);)
+    writer(checksum_of(transaction), transaction, end_of_record);
   return joined(std::move(file));
 }
 
@@ -46,15 +51,18 @@ bool is_accepted(const Result<T>& result) {
   return result.has_value();
 }
 
-/// Does what a leader does after an import: the sessions expire, and containers and TTL znodes are deleted.
+/// Does what a leader does after an import: the sessions expire, and containers and TTL znodes are
+/// deleted.
 void run_on(State& state) {
   ENSURE(state.apply({.kind = Command::Kind::open, .timeout_ms = 1000}).has_value());
   while (!state.sessions.empty())
-    ENSURE(state.apply({.kind = Command::Kind::expire, .session = state.sessions.begin()->first})->ends_session);
+    ENSURE(state.apply({.kind = Command::Kind::expire, .session = state.sessions.begin()->first})
+               ->ends_session);
   ENSURE(state.tree.ephemerals().empty());
   const DataTree::Paths& candidates = state.tree.containers_and_ttl_znodes();
   for (const std::string& path : std::vector<std::string>(candidates.begin(), candidates.end()))
-    ENSURE(state.apply({.kind = Command::Kind::reap, .time_ms = 1'800'000'000'000, .text = path}).has_value());
+    ENSURE(state.apply({.kind = Command::Kind::reap, .time_ms = 1'800'000'000'000, .text = path})
+               .has_value());
   state.zxid = 0;  // the import may hold the highest zxid that a snapshot can have
   ENSURE(decode_snapshot(encode_snapshot(state)).has_value());
 }

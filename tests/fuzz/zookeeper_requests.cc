@@ -2,9 +2,9 @@
 // changes the tree. The lowest bit of the request's xid selects one of two sessions, and the xid
 // also serves as the time.
 //
-// Requests and replies survive being written and read again. A write that fails leaves the znodes as they were. A request that
-// comes twice is applied once. A snapshot that is written meanwhile shows the state at its beginning, and the final state
-// survives a snapshot.
+// Requests and replies survive being written and read again. A write that fails leaves the znodes
+// as they were. A request that comes twice is applied once. A snapshot that is written meanwhile
+// shows the state at its beginning, and the final state survives a snapshot.
 #include <array>
 #include <optional>
 #include <vector>
@@ -28,18 +28,22 @@ void ensure_round_trip(const Record& record, Record blank) {
   static_cast<void>(to_string(record));  // any content can be printed
 }
 
-void ensure_round_trip(const Reply& reply) { ensure_round_trip(reply, Reply{.code = reply.code, .error = reply.error}); }
+void ensure_round_trip(const Reply& reply) {
+  ensure_round_trip(reply, Reply{.code = reply.code, .error = reply.error});
+}
 
 std::vector<std::pair<std::string, Stat>> stats_of(const DataTree& tree) {
   std::vector<std::pair<std::string, Stat>> stats;
-  tree.for_each([&](const std::string& path, const Znode& node) { stats.emplace_back(path, node.stat()); });
+  tree.for_each(
+      [&](const std::string& path, const Znode& node) { stats.emplace_back(path, node.stat()); });
   return stats;
 }
 
 class Server {
  public:
   Server() {
-    const Command configure{.kind = Command::Kind::configure, .text = "server.1=a:2888:3888;2181,server.2=b:2888:3888;2181"};
+    const Command configure{.kind = Command::Kind::configure,
+                            .text = "server.1=a:2888:3888;2181,server.2=b:2888:3888;2181"};
     ENSURE(state_.apply(configure).has_value());
   }
 
@@ -68,7 +72,8 @@ class Server {
     ENSURE(as_text(encode_snapshot(restored)) == as_text(snapshot));
     ENSURE(restored.tree.ephemerals() == state_.tree.ephemerals());
     ENSURE(restored.tree.containers_and_ttl_znodes() == state_.tree.containers_and_ttl_znodes());
-    for (const auto& [owner, paths] : state_.tree.ephemerals()) ENSURE(state_.session(owner) != nullptr);
+    for (const auto& [owner, paths] : state_.tree.ephemerals())
+      ENSURE(state_.session(owner) != nullptr);
     for (const Client& client : clients_) watches_.remove_all(watcher_of(client));
     ENSURE(watches_.size() == 0);
     while (watches_.sweep()) {
@@ -108,10 +113,15 @@ class Server {
   void respond(Client& client, const Request& request) {
     const Operation& operation = request.operation;
     switch (request.code()) {
-      case OpCode::auth: client.identities.push_back(digest_identity(request.credentials.id)); return;
-      case OpCode::remove_watches: watches_.remove(watcher_of(client), operation.path, kinds_of(operation.watcher_type)); return;
+      case OpCode::auth:
+        client.identities.push_back(digest_identity(request.credentials.id));
+        return;
+      case OpCode::remove_watches:
+        watches_.remove(watcher_of(client), operation.path, kinds_of(operation.watcher_type));
+        return;
       case OpCode::add_watch:
-        watches_.add(watcher_of(client), operation.path, operation.recursive ? watch::recursive : watch::persistent);
+        watches_.add(watcher_of(client), operation.path,
+                     operation.recursive ? watch::recursive : watch::persistent);
         return;
       case OpCode::exists:
       case OpCode::get_data:
@@ -127,14 +137,17 @@ class Server {
     Reply reply = begin_read(state_.tree, request, client.session, access);
     finish_read(state_.tree, request, reply, no_pause);
     ensure_round_trip(reply);
-    if (reply.code == OpCode::get_children2) ENSURE(std::ssize(reply.names) == reply.stat.num_children);
-    if (const WatchKinds kind = watch_of(operation, reply.error)) watches_.add(watcher_of(client), operation.path, kind);
+    if (reply.code == OpCode::get_children2)
+      ENSURE(std::ssize(reply.names) == reply.stat.num_children);
+    if (const WatchKinds kind = watch_of(operation, reply.error))
+      watches_.add(watcher_of(client), operation.path, kind);
   }
 
   void reap(std::int64_t time_ms) {
     const DataTree::Paths& candidates = state_.tree.containers_and_ttl_znodes();
     for (const std::string& path : std::vector<std::string>(candidates.begin(), candidates.end()))
-      ENSURE(state_.apply({.kind = Command::Kind::reap, .time_ms = time_ms, .text = path}).has_value());
+      ENSURE(state_.apply({.kind = Command::Kind::reap, .time_ms = time_ms, .text = path})
+                 .has_value());
   }
 
   /// Writes one znode, and begins a snapshot if none is being written.

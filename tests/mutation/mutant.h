@@ -11,19 +11,23 @@
 
 namespace faultline {
 
-/// The folder that FAULTLINE_MUTANTS_REACHED names gets an empty file for each mutant whose line runs.
+/// The folder that FAULTLINE_MUTANTS_REACHED names gets an empty file for each mutant whose line
+/// runs.
 inline bool is_chosen_mutant(std::string_view name) {
   static const char* const variable = std::getenv("FAULTLINE_MUTANT");
   static const std::string_view chosen = variable == nullptr ? "" : variable;
   static const char* const folder = std::getenv("FAULTLINE_MUTANTS_REACHED");
   static std::unordered_set<const char*> reached;
-  if (folder != nullptr && reached.insert(name.data()).second) std::ofstream(folder + ("/" + std::string(name)));
+  if (folder != nullptr && reached.insert(name.data()).second)
+    std::ofstream(folder + ("/" + std::string(name)));
   return name == chosen;
 }
 
 /// Returns whether the environment variable FAULTLINE_MUTANT names this mutant. A constexpr
 /// function may call this function. The result is false in every compile-time evaluation, including
 /// `const bool on = mutant(...)`.
-constexpr bool mutant(std::string_view name) { return !std::is_constant_evaluated() && is_chosen_mutant(name); }
+constexpr bool mutant(std::string_view name) {
+  return !std::is_constant_evaluated() && is_chosen_mutant(name);
+}
 
 }  // namespace faultline

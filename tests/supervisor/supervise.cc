@@ -1,4 +1,5 @@
-// supervise [--disk] COMMAND...: runs one command under the supervisor, prints its lines, and ends with its status.
+// supervise [--disk] COMMAND...: runs one command under the supervisor, prints its lines, and ends
+// with its status.
 #include <cstdio>
 #include <optional>
 
@@ -17,10 +18,13 @@ int main(int count, char** arguments) {
     std::fprintf(to, "%s\n", std::string(line).c_str());
     std::fflush(to);
   };
-  const auto machine = sim::process::Machine::supervised({.command = command, .hosts = {"node"}, .has_disk = has_disk});
-  Result<sim::process::Exit> end = Error(Errc::timed_out, "the program has not ended after a simulated day");
+  const auto machine = sim::process::Machine::supervised(
+      {.command = command, .hosts = {"node"}, .has_disk = has_disk});
+  Result<sim::process::Exit> end =
+      Error(Errc::timed_out, "the program has not ended after a simulated day");
   sim::World world({.seed = 1});
-  world.add_node("node", {"node"}, [&](Env& env) { end = machine ? (*machine)->run(env, print) : machine.error(); });
+  world.add_node("node", {"node"},
+                 [&](Env& env) { end = machine ? (*machine)->run(env, print) : machine.error(); });
   world.run_for(24h);
 
   if (end) return end->signal != 0 ? 128 + end->signal : end->status;

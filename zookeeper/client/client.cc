@@ -9,7 +9,9 @@ constexpr std::size_t response_bytes_max = std::size_t{256} << 20;
 // The size limit for the paths in one setWatches request. The Java client uses the same limit.
 constexpr std::size_t restored_bytes_max = 128 << 10;
 
-Response failure_of(const Request& request, ErrorCode error) { return {{.code = request.code(), .error = error}, -1}; }
+Response failure_of(const Request& request, ErrorCode error) {
+  return {{.code = request.code(), .error = error}, -1};
+}
 
 }  // namespace
 
@@ -50,16 +52,20 @@ void Client::run() {
     last_error_ = converse(config_.servers[next_server_++ % config_.servers.size()]).error();
     if (tasks_.cancelled()) return;
     const bool was_connected = std::exchange(is_connected_, false);
-    for (const Call& call : std::exchange(sent_, {})) finish(call, failure_of(call.request, ErrorCode::connection_loss));
+    for (const Call& call : std::exchange(sent_, {}))
+      finish(call, failure_of(call.request, ErrorCode::connection_loss));
     std::erase_if(unsent_, [](const Call& call) { return !call.done; });
     changed_.notify_all();
-    if (!has_ended_ && !was_connected && !sleep_until(after(env_.clock.now(), config_.backoff))) return;
+    if (!has_ended_ && !was_connected && !sleep_until(after(env_.clock.now(), config_.backoff)))
+      return;
   }
-  for (const Call& call : std::exchange(unsent_, {})) call.done(failure_of(call.request, ErrorCode::session_expired));
+  for (const Call& call : std::exchange(unsent_, {}))
+    call.done(failure_of(call.request, ErrorCode::session_expired));
 }
 
 Result<> Client::converse(const Endpoint& server) {
-  const Time deadline = after(env_.clock.now(), timeout_ / std::max<std::ptrdiff_t>(std::ssize(config_.servers), 2));
+  const Time deadline =
+      after(env_.clock.now(), timeout_ / std::max<std::ptrdiff_t>(std::ssize(config_.servers), 2));
   const std::unique_ptr<Stream> stream = TRY(env_.network.connect(server, deadline));
   FrameReader frames(*stream, response_bytes_max);
   TRY(shake_hands(*stream, frames, deadline));
@@ -76,8 +82,8 @@ Result<> Client::converse(const Endpoint& server) {
 }
 
 Result<> Client::shake_hands(Stream& stream, FrameReader& frames, Time deadline) {
-  const auto timeout_ms =
-      static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(config_.session_timeout).count());
+  const auto timeout_ms = static_cast<std::int32_t>(
+      std::chrono::ceil<std::chrono::milliseconds>(config_.session_timeout).count());
   codec::Encoder encoder;
   write_frame(encoder, ConnectRequest{0, last_zxid_, timeout_ms, session_, password_, false});
   TRY(write_all(stream, std::move(encoder).finish(), deadline));
@@ -94,17 +100,23 @@ Result<> Client::shake_hands(Stream& stream, FrameReader& frames, Time deadline)
 void Client::restore() {
   std::vector<Call> first;
   for (const Id& credentials : config_.credentials)
-    first.push_back({{.xid = xid::auth, .operation = {.code = OpCode::auth}, .credentials = credentials}});
+    first.push_back(
+        {{.xid = xid::auth, .operation = {.code = OpCode::auth}, .credentials = credentials}});
 
-  const OpCode code = persistent_watches_.empty() && recursive_watches_.empty() ? OpCode::set_watches : OpCode::set_watches2;
+  const OpCode code = persistent_watches_.empty() && recursive_watches_.empty()
+                          ? OpCode::set_watches
+                          : OpCode::set_watches2;
   std::size_t bytes = restored_bytes_max;
   for (const auto& [paths, list] :
        {std::pair(&data_watches_, &WatchSet::data), std::pair(&exist_watches_, &WatchSet::exist),
-        std::pair(&child_watches_, &WatchSet::children), std::pair(&persistent_watches_, &WatchSet::persistent),
+        std::pair(&child_watches_, &WatchSet::children),
+        std::pair(&persistent_watches_, &WatchSet::persistent),
         std::pair(&recursive_watches_, &WatchSet::recursive)}) {
     for (const std::string& path : *paths) {
       if (bytes >= restored_bytes_max) {
-        first.push_back({{.xid = xid::set_watches, .operation = {.code = code}, .watches = {.last_zxid_seen = last_zxid_}}});
+        first.push_back({{.xid = xid::set_watches,
+                          .operation = {.code = code},
+                          .watches = {.last_zxid_seen = last_zxid_}}});
         bytes = 0;
       }
       (first.back().request.watches.*list).push_back(path);
@@ -117,7 +129,8 @@ void Client::restore() {
 
 Result<> Client::write_requests(Stream& stream) {
   for (;;) {
-    Result<> woken = has_unsent_.wait_until([this] { return !unsent_.empty(); }, after(env_.clock.now(), timeout_ / 3));
+    Result<> woken = has_unsent_.wait_until([this] { return !unsent_.empty(); },
+                                            after(env_.clock.now(), timeout_ / 3));
     if (!woken && woken.error() != Errc::timed_out) return woken;
     if (unsent_.empty()) unsent_.push_back({{.xid = xid::ping}});
     codec::Encoder encoder;
@@ -144,9 +157,11 @@ Result<> Client::take_frame(const Slice& frame) {
 
   // Apache ZooKeeper may respond to auth, ping and setWatches before it responds to earlier
   // requests.
-  const auto found = std::ranges::find(sent_, header.xid, [](const Call& call) { return call.request.xid; });
+  const auto found =
+      std::ranges::find(sent_, header.xid, [](const Call& call) { return call.request.xid; });
   if (found == sent_.end() ||
-      (header.xid > 0 && std::any_of(sent_.begin(), found, [](const Call& call) { return call.request.xid > 0; })))
+      (header.xid > 0 &&
+       std::any_of(sent_.begin(), found, [](const Call& call) { return call.request.xid > 0; })))
     return Error(Errc::malformed, "a response that is not the next one");
 
   Response response{{.code = found->request.code(), .error = header.error}, header.zxid};
@@ -162,7 +177,8 @@ Result<> Client::take_frame(const Slice& frame) {
 }
 
 void Client::track_watch(const Operation& operation, ErrorCode error) {
-  if (operation.code == OpCode::exists && operation.watch && error == ErrorCode::no_node) exist_watches_.insert(operation.path);
+  if (operation.code == OpCode::exists && operation.watch && error == ErrorCode::no_node)
+    exist_watches_.insert(operation.path);
   if (error != ErrorCode::ok) return;
   if (operation.code == OpCode::add_watch)
     (operation.recursive ? recursive_watches_ : persistent_watches_).insert(operation.path);
@@ -175,7 +191,8 @@ void Client::take_event(const WatchEvent& event, Zxid zxid) {
     data_watches_.erase(event.path);
     exist_watches_.erase(event.path);
   }
-  if (event.type == EventType::children_changed || event.type == EventType::deleted) child_watches_.erase(event.path);
+  if (event.type == EventType::children_changed || event.type == EventType::deleted)
+    child_watches_.erase(event.path);
   config_.on_event(event, zxid);
   changed_.notify_all();
 }

@@ -1,4 +1,5 @@
-// Client: one session with any ZooKeeper service. The commands, the benchmark and the simulated workloads use it.
+// Client: one session with any ZooKeeper service. The commands, the benchmark and the simulated
+// workloads use it.
 //
 // The client behaves like the Java client. It pings after a third of the session timeout, and
 // leaves a silent server after two thirds. It then resumes the session on the next server, and
@@ -28,13 +29,14 @@ struct ClientConfig {
   std::vector<Endpoint> servers;
   Duration session_timeout = 10s;
   std::vector<Id> credentials{};  // {"digest", "USER:PASSWORD"}
-  Duration backoff = 20ms;  // The pause between two connection attempts.
+  Duration backoff = 20ms;        // The pause between two connection attempts.
 
   // The listeners are called in the order of the messages on the wire, and must not suspend.
   std::function<void(const Endpoint& server)> on_connected = [](const Endpoint&) {};
   std::function<void(const WatchEvent& event, Zxid zxid)> on_event = [](const WatchEvent&, Zxid) {};
   /// Called for every request that was sent, including the client's own pings and setWatches.
-  std::function<void(const Request& request, const Response& response)> on_response = [](const Request&, const Response&) {};
+  std::function<void(const Request& request, const Response& response)> on_response =
+      [](const Request&, const Response&) {};
   std::function<void(const Request& request)> on_sent = [](const Request&) {};
 };
 
@@ -45,10 +47,12 @@ class Client {
   /// Begins to connect. `random` picks the first server. Requires: there is a server.
   Client(Env& env, ClientConfig config, RandomStream random);
 
-  /// Sends the request after those before it. `done` is called once, and must not suspend. Does not suspend.
+  /// Sends the request after those before it. `done` is called once, and must not suspend. Does not
+  /// suspend.
   void submit(Request request, Callback done);
-  /// Suspends until the response has come. Its error is ConnectionLoss if the fiber is cancelled or `deadline` has passed, and
-  /// SessionExpired if the session has ended before the request was sent.
+  /// Suspends until the response has come. Its error is ConnectionLoss if the fiber is cancelled or
+  /// `deadline` has passed, and SessionExpired if the session has ended before the request was
+  /// sent.
   Response call(Request request, Time deadline = no_deadline);
   Response call(Operation operation, Time deadline = no_deadline) {
     return call(Request{.operation = std::move(operation)}, deadline);

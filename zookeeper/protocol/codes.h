@@ -14,7 +14,8 @@ using Zxid = std::int64_t;
 using SessionId = std::int64_t;
 
 enum class OpCode : std::int32_t {
-  create_session = -10,  // Like delete_container, this code occurs only in Apache ZooKeeper's transaction logs.
+  /// Like delete_container, this code occurs only in Apache ZooKeeper's transaction logs.
+  create_session = -10,
   close = -11,
   error = -1,  // This code marks the result of an operation in a failed multi.
   create = 1,
@@ -51,7 +52,7 @@ enum class OpCode : std::int32_t {
 enum class ErrorCode : std::int32_t {
   ok = 0,
   runtime_inconsistency = -2,  // An earlier operation of the same multi has failed.
-  connection_loss = -4,  // The client generates this error. The outcome is unknown.
+  connection_loss = -4,        // The client generates this error. The outcome is unknown.
   marshalling_error = -5,
   unimplemented = -6,
   bad_arguments = -8,
@@ -107,19 +108,25 @@ inline constexpr std::int32_t set_watches = -8;
 inline constexpr std::int32_t any_version = -1;
 
 constexpr bool is_create(OpCode code) {
-  return code == OpCode::create || code == OpCode::create2 || code == OpCode::create_container || code == OpCode::create_ttl;
+  return code == OpCode::create || code == OpCode::create2 || code == OpCode::create_container ||
+         code == OpCode::create_ttl;
 }
 /// Returns whether the operation goes through the log.
 constexpr bool is_logged(OpCode code) {
-  return is_create(code) || code == OpCode::remove || code == OpCode::set_data || code == OpCode::set_acl ||
-         code == OpCode::multi || code == OpCode::reconfig || code == OpCode::sync || code == OpCode::close;
+  return is_create(code) || code == OpCode::remove || code == OpCode::set_data ||
+         code == OpCode::set_acl || code == OpCode::multi || code == OpCode::reconfig ||
+         code == OpCode::sync || code == OpCode::close;
 }
 constexpr bool is_sequential(CreateMode mode) {
   return mode == CreateMode::persistent_sequential || mode == CreateMode::ephemeral_sequential ||
          mode == CreateMode::ttl_sequential;
 }
-constexpr bool is_ephemeral(CreateMode mode) { return mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential; }
-constexpr bool has_ttl(CreateMode mode) { return mode == CreateMode::ttl || mode == CreateMode::ttl_sequential; }
+constexpr bool is_ephemeral(CreateMode mode) {
+  return mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential;
+}
+constexpr bool has_ttl(CreateMode mode) {
+  return mode == CreateMode::ttl || mode == CreateMode::ttl_sequential;
+}
 
 /// Returns ZooKeeper's own name, such as "getData", "NoNode" or "NodeDeleted". The name is empty
 /// for an operation that a client cannot send.

@@ -47,7 +47,9 @@ void JuteWriter::write(const Slice& value) {
   encoder_.splice(value);
 }
 
-void JuteWriter::write(const Data& value) { value ? write(*value) : encoder_.integer(std::int32_t{-1}); }
+void JuteWriter::write(const Data& value) {
+  value ? write(*value) : encoder_.integer(std::int32_t{-1});
+}
 
 Slice joined(codec::Encoder encoder) {
   const std::vector<Slice> pieces = std::move(encoder).finish();

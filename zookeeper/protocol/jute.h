@@ -24,7 +24,8 @@ namespace faultline::zookeeper {
 /// The content of a znode. Null is not the same as empty.
 using Data = std::optional<Slice>;
 
-/// Null is read as empty, except into Data. A value that is read shares the bytes only if it is a Slice or Data.
+/// Null is read as empty, except into Data. A value that is read shares the bytes only if it is a
+/// Slice or Data.
 class JuteReader {
  public:
   static constexpr bool reads = true;
@@ -78,7 +79,8 @@ class JuteWriter {
   static constexpr bool reads = false;
 
   /// `pause` is called now and then between strings.
-  explicit JuteWriter(codec::Encoder& encoder, Pause pause = no_pause) : encoder_(encoder), pause_(pause) {}
+  explicit JuteWriter(codec::Encoder& encoder, Pause pause = no_pause)
+      : encoder_(encoder), pause_(pause) {}
 
   template <class... Values>
   bool operator()(const Values&... values) {

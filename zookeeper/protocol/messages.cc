@@ -14,8 +14,8 @@ struct MultiHeader {
 };
 
 bool may_be_in_multi(OpCode code) {
-  return is_create(code) || code == OpCode::remove || code == OpCode::set_data || code == OpCode::check ||
-         code == OpCode::get_data || code == OpCode::get_children;
+  return is_create(code) || code == OpCode::remove || code == OpCode::set_data ||
+         code == OpCode::check || code == OpCode::get_data || code == OpCode::get_children;
 }
 
 bool add_watch_mode(JuteWriter& io, bool recursive) { return io(std::int32_t{recursive ? 1 : 0}); }
@@ -59,9 +59,11 @@ bool multi_fields(JuteReader& io, std::vector<Operation>& operations) {
   constexpr std::size_t operation_bytes_min = 14;
   for (MultiHeader header; io(header);) {
     if (header.is_end) return true;
-    if (operations.size() == long_list) operations.reserve(long_list + 1 + io.remaining() / operation_bytes_min);
+    if (operations.size() == long_list)
+      operations.reserve(long_list + 1 + io.remaining() / operation_bytes_min);
     if (!may_be_in_multi(header.code)) return io.fail("an operation that no multi can hold");
-    if (!operation_fields(io, operations.emplace_back(Operation{.code = header.code}))) return false;
+    if (!operation_fields(io, operations.emplace_back(Operation{.code = header.code})))
+      return false;
   }
   return false;
 }
@@ -82,11 +84,14 @@ bool request_fields(auto& io, auto& self) {
     case OpCode::multi:
     case OpCode::multi_read: return multi_fields(io, self.multi);
     case OpCode::auth: return io(unused, self.credentials);
-    case OpCode::set_watches: return io(watches.last_zxid_seen, watches.data, watches.exist, watches.children);
+    case OpCode::set_watches:
+      return io(watches.last_zxid_seen, watches.data, watches.exist, watches.children);
     case OpCode::set_watches2:
-      return io(watches.last_zxid_seen, watches.data, watches.exist, watches.children, watches.persistent, watches.recursive);
+      return io(watches.last_zxid_seen, watches.data, watches.exist, watches.children,
+                watches.persistent, watches.recursive);
     case OpCode::reconfig:
-      return io(self.reconfig.joining, self.reconfig.leaving, self.reconfig.members, self.reconfig.from_version);
+      return io(self.reconfig.joining, self.reconfig.leaving, self.reconfig.members,
+                self.reconfig.from_version);
     default: return operation_fields(io, self.operation);
   }
 }
@@ -94,19 +99,22 @@ bool request_fields(auto& io, auto& self) {
 bool multi_fields(JuteReader& io, std::vector<Reply>& replies) {
   for (MultiHeader header; io(header);) {
     if (header.is_end) return true;
-    if (header.code != OpCode::error && !may_be_in_multi(header.code)) return io.fail("a reply that no multi can hold");
+    if (header.code != OpCode::error && !may_be_in_multi(header.code))
+      return io.fail("a reply that no multi can hold");
     if (!io(replies.emplace_back(Reply{.code = header.code}))) return false;
   }
   return false;
 }
 
 bool multi_fields(JuteWriter& io, const std::vector<Reply>& replies) {
-  for (const Reply& reply : replies) io(MultiHeader{.code = reply.code, .is_end = false, .error = reply.error}, reply);
+  for (const Reply& reply : replies)
+    io(MultiHeader{.code = reply.code, .is_end = false, .error = reply.error}, reply);
   return io(MultiHeader());
 }
 
 bool reply_fields(auto& io, auto& self) {
-  if (self.code == OpCode::error || (self.code == OpCode::add_watch && self.error == ErrorCode::ok)) return io(self.error);
+  if (self.code == OpCode::error || (self.code == OpCode::add_watch && self.error == ErrorCode::ok))
+    return io(self.error);
   if (self.error != ErrorCode::ok) return true;
   switch (self.code) {
     case OpCode::create:
@@ -134,7 +142,8 @@ bool reply_fields(auto& io, auto& self) {
 std::string data_text(const Data& data) {
   constexpr std::size_t shown_bytes_max = 40;
   if (!data) return "null";
-  return data->size() <= shown_bytes_max ? fmt::format("{:?}", as_text(*data)) : fmt::format("{} bytes", data->size());
+  return data->size() <= shown_bytes_max ? fmt::format("{:?}", as_text(*data))
+                                         : fmt::format("{} bytes", data->size());
 }
 
 std::string operation_text(const Operation& operation) {
@@ -144,7 +153,8 @@ std::string operation_text(const Operation& operation) {
   std::vector<std::string> notes;
   if (is_ephemeral(operation.mode)) notes.emplace_back("ephemeral");
   if (is_sequential(operation.mode)) notes.emplace_back("sequential");
-  if (operation.version != any_version) notes.push_back(fmt::format("if version {}", operation.version));
+  if (operation.version != any_version)
+    notes.push_back(fmt::format("if version {}", operation.version));
   if (operation.watch) notes.emplace_back("watch");
   if (operation.recursive) notes.emplace_back("recursive");
   return notes.empty() ? text : fmt::format("{} ({})", text, fmt::join(notes, ", "));
@@ -168,9 +178,11 @@ std::string to_string(const Request& request) {
   std::vector<std::string> parts;
   for (const Operation& operation : request.multi) parts.push_back(operation_text(operation));
   const WatchSet& watches = request.watches;
-  for (const auto* paths : {&watches.data, &watches.exist, &watches.children, &watches.persistent, &watches.recursive})
+  for (const auto* paths :
+       {&watches.data, &watches.exist, &watches.children, &watches.persistent, &watches.recursive})
     parts.insert(parts.end(), paths->begin(), paths->end());
-  for (const std::string* text : {&request.reconfig.joining, &request.reconfig.leaving, &request.reconfig.members}) {
+  for (const std::string* text :
+       {&request.reconfig.joining, &request.reconfig.leaving, &request.reconfig.members}) {
     if (!text->empty()) parts.push_back(*text);
   }
   const std::string text = operation_text(request.operation);
@@ -183,7 +195,8 @@ std::string to_string(const Reply& reply) {
   std::vector<std::string> parts = reply.names;
   for (const Reply& part : reply.multi) parts.push_back(to_string(part));
   switch (reply.code) {
-    case OpCode::get_data: return fmt::format("{}, version {}", data_text(reply.data), reply.stat.version);
+    case OpCode::get_data:
+      return fmt::format("{}, version {}", data_text(reply.data), reply.stat.version);
     case OpCode::exists:
     case OpCode::set_data: return fmt::format("version {}", reply.stat.version);
     case OpCode::get_children:

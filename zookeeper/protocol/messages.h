@@ -1,4 +1,5 @@
-// Requests and replies. Each is one struct for all operations, and its code says which members are on the wire.
+// Requests and replies. Each is one struct for all operations, and its code says which members are
+// on the wire.
 //
 //   request   xid:int32 code:int32 fields
 //   response  xid:int32 zxid:int64 error:int32 fields       the fields only if there is no error
@@ -22,9 +23,10 @@ struct Operation {
   std::int32_t version = any_version;
   CreateMode mode = CreateMode::persistent;
   std::int64_t ttl_ms = -1;
-  bool watch = false;  // Only reads use this field.
+  bool watch = false;      // Only reads use this field.
   bool recursive = false;  // Only addWatch uses this field.
-  WatcherType watcher_type = WatcherType::any;  // Only checkWatches and removeWatches use this field.
+  /// Only checkWatches and removeWatches use this field.
+  WatcherType watcher_type = WatcherType::any;
 };
 
 /// The watches that a client had on its last connection.

@@ -12,14 +12,18 @@ inline constexpr std::string_view system_path = "/zookeeper";
 inline constexpr std::string_view config_path = "/zookeeper/config";
 inline constexpr std::string_view quota_path = "/zookeeper/quota";
 
-/// Whether a znode can have this path. It is UTF-8, begins with "/", and has no part that is empty, "." or "..". It has no
-/// control character, and none from U+D800 to U+F8FF or from U+FFF0 on.
+/// Whether a znode can have this path. It is UTF-8, begins with "/", and has no part that is empty,
+/// "." or "..". It has no control character, and none from U+D800 to U+F8FF or from U+FFF0 on.
 bool is_valid_path(std::string_view path);
 
 /// Returns "/a" for "/a/b", and "/" for both "/a" and "/". Requires: `path` contains a "/".
-inline std::string_view parent_of(std::string_view path) { return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1)); }
+inline std::string_view parent_of(std::string_view path) {
+  return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
+}
 /// Returns "b" for "/a/b".
-inline std::string_view last_name_in(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+inline std::string_view last_name_in(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
 inline std::string child_path(std::string_view parent, std::string_view name) {
   return std::string(parent == root_path ? "" : parent).append("/").append(name);
 }

@@ -34,11 +34,11 @@ using Acl = std::vector<AclEntry>;
 inline Acl open_acl() { return {{permission::all, {"world", "anyone"}}}; }
 
 struct Stat {
-  Zxid czxid = 0;  // The transaction that created the znode.
-  Zxid mzxid = 0;  // The transaction that last set the znode's data.
+  Zxid czxid = 0;          // The transaction that created the znode.
+  Zxid mzxid = 0;          // The transaction that last set the znode's data.
   std::int64_t ctime = 0;  // The creation time, in milliseconds since 1970.
   std::int64_t mtime = 0;
-  std::int32_t version = 0;  // The number of times that the data was set.
+  std::int32_t version = 0;   // The number of times that the data was set.
   std::int32_t cversion = 0;  // The number of times that a child was created or deleted.
   std::int32_t aversion = 0;  // The number of times that the ACL was set.
   SessionId ephemeral_owner = 0;
@@ -48,8 +48,8 @@ struct Stat {
 
   bool operator==(const Stat&) const = default;
   static bool fields(auto& io, auto& self) {
-    return io(self.czxid, self.mzxid, self.ctime, self.mtime, self.version, self.cversion, self.aversion, self.ephemeral_owner,
-              self.data_length, self.num_children, self.pzxid);
+    return io(self.czxid, self.mzxid, self.ctime, self.mtime, self.version, self.cversion,
+              self.aversion, self.ephemeral_owner, self.data_length, self.num_children, self.pzxid);
   }
 };
 
@@ -75,7 +75,8 @@ struct ConnectRequest {
   std::optional<bool> read_only{};
 
   static bool fields(auto& io, auto& self) {
-    return io(self.protocol_version, self.last_zxid_seen, self.timeout_ms, self.session, self.password) &&
+    return io(self.protocol_version, self.last_zxid_seen, self.timeout_ms, self.session,
+              self.password) &&
            read_only_field(io, self.read_only);
   }
 };
@@ -88,7 +89,8 @@ struct ConnectResponse {
   std::optional<bool> read_only{};
 
   static bool fields(auto& io, auto& self) {
-    return io(self.protocol_version, self.timeout_ms, self.session, self.password) && read_only_field(io, self.read_only);
+    return io(self.protocol_version, self.timeout_ms, self.session, self.password) &&
+           read_only_field(io, self.read_only);
   }
 };
 

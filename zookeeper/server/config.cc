@@ -17,7 +17,8 @@ constexpr std::int64_t default_metrics_port = 7000;
 
 struct ConfigKey {
   std::string_view name;
-  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*> member;
+  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*>
+      member;
   std::int64_t min = 0;
   std::int64_t max = INT64_MAX / 4;
 };
@@ -40,7 +41,8 @@ constexpr auto config_keys = std::to_array<ConfigKey>({
     {"maxClientCnxns", &ServerConfig::connections_per_address_max},
     {"maxCnxns", &ServerConfig::connections_max},
     {"jute.maxbuffer", &ServerConfig::frame_bytes_max, 1024, 64 << 20},
-    {"znode.container.checkIntervalMs", &ServerConfig::container_check_interval_ms, 1, 24 * an_hour_ms},
+    {"znode.container.checkIntervalMs", &ServerConfig::container_check_interval_ms, 1,
+     24 * an_hour_ms},
     {"4lw.commands.whitelist", &ServerConfig::four_letter_words},
     {"DigestAuthenticationProvider.superDigest", &ServerConfig::super_digest},
     {"superDigest", &ServerConfig::super_digest},
@@ -88,7 +90,8 @@ std::string_view without_prefix(std::string_view key) {
 
 Result<> set_value(ServerConfig& config, const ConfigKey& key, std::string_view value) {
   const auto expected = [&](const std::string& what) {
-    return Error(Errc::invalid_argument, fmt::format("{}: expected {}, got '{}'", key.name, what, value));
+    return Error(Errc::invalid_argument,
+                 fmt::format("{}: expected {}, got '{}'", key.name, what, value));
   };
   if (const auto* text = std::get_if<std::string ServerConfig::*>(&key.member)) {
     config.** text = value;
@@ -96,8 +99,8 @@ Result<> set_value(ServerConfig& config, const ConfigKey& key, std::string_view 
     config.** flag = value == "true" || value == "yes";
     if (!(config.**flag) && value != "false" && value != "no") return expected("true or false");
   } else {
-    const auto number =
-        value.starts_with("0x") ? integer_value<std::int64_t>(value.substr(2), 16) : integer_value<std::int64_t>(value);
+    const auto number = value.starts_with("0x") ? integer_value<std::int64_t>(value.substr(2), 16)
+                                                : integer_value<std::int64_t>(value);
     if (!number || *number < key.min || *number > key.max)
       return expected(fmt::format("a number from {} to {}", key.min, key.max));
     config.*std::get<std::int64_t ServerConfig::*>(key.member) = *number;
@@ -118,17 +121,22 @@ bool ServerConfig::has_key(std::string_view key) {
 
 Result<> ServerConfig::set(std::string_view key, std::string_view value) {
   key = without_prefix(key);
-  if (has_key(key)) return set_value(*this, *std::ranges::find(config_keys, key, &ConfigKey::name), value);
+  if (has_key(key))
+    return set_value(*this, *std::ranges::find(config_keys, key, &ConfigKey::name), value);
   if (key.starts_with("server.")) {
     const auto [server, member] = TRY(parse_member(key, value));
     members[server] = member;
     return {};
   }
   // The provider of the scheme x509 is built in.
-  if (value.ends_with(".X509AuthenticationProvider") || (key == "ssl.authProvider" && value == "x509")) return {};
+  if (value.ends_with(".X509AuthenticationProvider") ||
+      (key == "ssl.authProvider" && value == "x509"))
+    return {};
   for (const auto& [start, feature] : refused_keys) {
     if (key.starts_with(start) && value != "false")
-      return Error(Errc::invalid_argument, fmt::format("{}: this server does not support {}; remove the key", key, feature));
+      return Error(
+          Errc::invalid_argument,
+          fmt::format("{}: this server does not support {}; remove the key", key, feature));
   }
   // Two keys need no warning. `peerType` is redundant, because this server's own line says whether
   // it is an observer. `version` is the last line of a dynamic configuration file.
@@ -141,12 +149,15 @@ Result<> ServerConfig::complete() {
 
   if (session_timeout_ms_min <= 0) session_timeout_ms_min = 2 * tick_ms;
   if (session_timeout_ms_max <= 0) session_timeout_ms_max = 20 * tick_ms;
-  if (session_timeout_ms_min > session_timeout_ms_max) return wrong("minSessionTimeout is above maxSessionTimeout");
+  if (session_timeout_ms_min > session_timeout_ms_max)
+    return wrong("minSessionTimeout is above maxSessionTimeout");
 
   std::optional<Endpoint> own_client_address;
   if (!members.empty()) {
-    if (!members.contains(id)) return wrong(fmt::format("myid says {0}, but there is no line server.{0}", id));
-    if (const Result<Members> checked = reconfigured(members, {}); !checked) return wrong("server.*: " + checked.error().detail);
+    if (!members.contains(id))
+      return wrong(fmt::format("myid says {0}, but there is no line server.{0}", id));
+    if (const Result<Members> checked = reconfigured(members, {}); !checked)
+      return wrong("server.*: " + checked.error().detail);
     own_client_address = members.at(id).client_address;
   }
 
@@ -154,7 +165,8 @@ Result<> ServerConfig::complete() {
   if (client_port < 0 && secure_client_port < 0) client_port = default_client_port;
   if (client_auth != "none" && client_auth != "want" && client_auth != "need")
     return wrong(fmt::format("ssl.clientAuth: expected none, want or need, got '{}'", client_auth));
-  if (secure_client_port >= 0 && key_store.empty()) return wrong("secureClientPort: TLS needs ssl.keyStore.location");
+  if (secure_client_port >= 0 && key_store.empty())
+    return wrong("secureClientPort: TLS needs ssl.keyStore.location");
   if (client_host.empty()) client_host = own_client_address ? own_client_address->host : "0.0.0.0";
 
   if (metrics_provider.ends_with(".PrometheusMetricsProvider")) {
@@ -178,7 +190,8 @@ tls::Settings ServerConfig::tls_settings() const {
 }
 
 Duration ServerConfig::round_interval() const {
-  return std::max<Duration>(1ms, std::min(tick() / 10, Duration(std::chrono::milliseconds(session_timeout_ms_min)) / 20));
+  return std::max<Duration>(
+      1ms, std::min(tick() / 10, Duration(std::chrono::milliseconds(session_timeout_ms_min)) / 20));
 }
 
 }  // namespace faultline::zookeeper

@@ -1,4 +1,5 @@
-// The settings of a server, under the keys of ZooKeeper's zoo.cfg. docs/zookeeper/reference.md lists them.
+// The settings of a server, under the keys of ZooKeeper's zoo.cfg. docs/zookeeper/reference.md
+// lists them.
 #pragma once
 
 #include <array>
@@ -19,7 +20,7 @@ namespace faultline::zookeeper {
 struct ServerConfig {
   // --- ZooKeeper's settings ---
   std::int32_t id = 1;  // The server id from the file myid.
-  Members members;  // A standalone server has no members.
+  Members members;      // A standalone server has no members.
   std::int64_t tick_ms = 2000;
   std::int64_t session_timeout_ms_min = -1;  // -1 means two ticks.
   std::int64_t session_timeout_ms_max = -1;  // -1 means twenty ticks.
@@ -28,7 +29,7 @@ struct ServerConfig {
   /// Empty means the host in this server's entry in `members`, or else every address.
   std::string client_host;
   std::int64_t connections_per_address_max = 60;  // 0 means no limit.
-  std::int64_t connections_max = 10'000;  // 0 means no limit.
+  std::int64_t connections_max = 10'000;          // 0 means no limit.
   std::int64_t frame_bytes_max = 0xfffff;
   std::int64_t container_check_interval_ms = 60'000;
   std::string four_letter_words = "srvr";  // A comma-separated list of words, or "*".
@@ -41,7 +42,8 @@ struct ServerConfig {
   /// -1 means 7000 with the Prometheus provider, and otherwise no endpoint.
   std::int64_t metrics_port = -1;
   bool is_reconfig_enabled = false;
-  bool is_standalone_enabled = true;  // Whether an ensemble of one server runs as a standalone server.
+  /// Whether an ensemble of one server runs as a standalone server.
+  bool is_standalone_enabled = true;
   bool has_ttl_znodes = true;
   bool skips_acl = false;
   bool listens_on_all_addresses = false;  // This setting applies to connections from other servers.
@@ -60,7 +62,8 @@ struct ServerConfig {
   // --- Faultline's own settings ---
   std::int64_t tree_bytes_max = std::int64_t{2} << 30;
   std::int64_t watch_bytes_max = std::int64_t{512} << 20;
-  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;  // The memory limit for requests and responses.
+  /// The memory limit for requests and responses.
+  std::int64_t traffic_bytes_max = std::int64_t{128} << 20;
   std::int64_t ephemeral_bytes_max = std::int64_t{4} << 20;  // This limit applies to each session.
   std::int64_t sessions_max = 100'000;
   std::int64_t snapshot_after_bytes = std::int64_t{8} << 20;
@@ -70,7 +73,8 @@ struct ServerConfig {
 
   // --- from the program ---
   std::optional<ClusterKey> cluster_key;
-  std::array<std::uint8_t, 32> password_secret{};  // Each process takes a new secret from the kernel's random number generator.
+  /// Each process takes a new secret from the kernel's random number generator.
+  std::array<std::uint8_t, 32> password_secret{};
   std::string version = "0";  // Faultline's version.
   /// If true, the trace gets the events of quorum::Reporter even without metrics.
   bool reports_changes = false;
@@ -90,7 +94,9 @@ struct ServerConfig {
   /// timeouts and voters.
   Duration round_interval() const;
   Endpoint client_address() const { return {client_host, static_cast<std::uint16_t>(client_port)}; }
-  Endpoint secure_client_address() const { return {secure_client_host, static_cast<std::uint16_t>(secure_client_port)}; }
+  Endpoint secure_client_address() const {
+    return {secure_client_host, static_cast<std::uint16_t>(secure_client_port)};
+  }
   tls::Settings tls_settings() const;
 };
 

@@ -19,7 +19,9 @@ constexpr std::size_t small_frame_bytes = 16 << 10;
 constexpr std::size_t handshake_bytes_max = 1024;
 
 /// Returns whether the operation's response is small, or shares its bytes with the tree.
-bool may_be_queued(OpCode code) { return code == OpCode::exists || code == OpCode::get_data || code == OpCode::ping; }
+bool may_be_queued(OpCode code) {
+  return code == OpCode::exists || code == OpCode::get_data || code == OpCode::ping;
+}
 
 }  // namespace
 
@@ -59,16 +61,21 @@ void Connection::run(tls::TlsStream* secure) {
 
 void Connection::close(std::string_view why) {
   if (tasks_.cancelled()) return;
-  service_.env.trace.emit(connection_closed, {{"peer", peer().host}, {"session", hex(session_)}, {"why", why}});
+  service_.env.trace.emit(connection_closed,
+                          {{"peer", peer().host}, {"session", hex(session_)}, {"why", why}});
   tasks_.cancel();
 }
 
 void Connection::check_time(Time now) {
-  if (now >= deadline_) return close(has_stopped_reading_ ? "the client does not read" : "the handshake has timed out");
-  const bool is_contended = account_.contended() || (batch_bytes_ > 0 && service_.event_memory.contended());
-  if (is_contended && now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
+  if (now >= deadline_)
+    return close(has_stopped_reading_ ? "the client does not read" : "the handshake has timed out");
+  const bool is_contended =
+      account_.contended() || (batch_bytes_ > 0 && service_.event_memory.contended());
+  if (is_contended &&
+      now >= after(std::min(reading_since_, writing_since_), service_.config.tick()))
     return close("the client is too slow, and others need the memory");
-  if (session_ != 0 && service_.replica.node().is_left_out()) return close("the majority has another history");
+  if (session_ != 0 && service_.replica.node().is_left_out())
+    return close("the majority has another history");
   if (session_ == 0 || has_lease(now)) return;
   reachable(probes::lease_lapsed);
   close("no leader confirms the session");
@@ -83,7 +90,8 @@ bool Connection::has_lease(Time now) const {
 Result<> Connection::serve(tls::TlsStream* secure) {
   if (secure != nullptr) TRY(begin_tls(*secure));
   const std::int32_t first = TRY(frames_.peek_length());
-  if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();  // Yield, because many connections may send a four-letter word at the same time.
+  // Yield, because many connections may send a four-letter word at the same time.
+  if (first > static_cast<std::int32_t>(handshake_bytes_max)) maybe_yield();
   if (const std::optional<std::string> response = respond_to_four_letter_word(first, service_)) {
     output_.bytes(as_bytes(*response));
     output_grew();
@@ -103,12 +111,14 @@ Result<> Connection::serve(tls::TlsStream* secure) {
 bool Connection::may_take_request() const {
   if (unsent_bytes() >= unsent_bytes_max) return false;
   if (queue_.empty()) return true;
-  return queue_.size() < queued_requests_max && queued_cost_ < connection_cost_max && service_.queued_cost < server_cost_max;
+  return queue_.size() < queued_requests_max && queued_cost_ < connection_cost_max &&
+         service_.queued_cost < server_cost_max;
 }
 
 Result<> Connection::take_request() {
   Queued queued{.request = {}, .memory = MemoryCharge(account_)};
-  const std::int64_t length = std::clamp<std::int64_t>(TRY(frames_.peek_length()), 0, service_.config.frame_bytes_max);
+  const std::int64_t length =
+      std::clamp<std::int64_t>(TRY(frames_.peek_length()), 0, service_.config.frame_bytes_max);
   TRY(queued.memory.grow(sizeof queued + static_cast<std::size_t>(length)));
   reading_since_ = service_.now();
   const Slice frame = TRY(frames_.next());
@@ -116,7 +126,8 @@ Result<> Connection::take_request() {
   if (frame.size() > small_frame_bytes) maybe_yield();
   if (service_.sends_clients_away()) close(why_clients_are_sent_away);
   if (tasks_.cancelled()) return Error(Errc::cancelled);
-  if (frame.size() < sizeof(Request::xid) + sizeof(OpCode)) return Error(Errc::malformed, "a request without a header");
+  if (frame.size() < sizeof(Request::xid) + sizeof(OpCode))
+    return Error(Errc::malformed, "a request without a header");
   queued.arrived = service_.now();
   ++traffic_.received;
   ++service_.traffic.received;
@@ -124,39 +135,49 @@ Result<> Connection::take_request() {
   const OpCode code = queued.request.code();
 
   bool is_sign_of_life = noted_after_ != service_.sessions.last_report_at();
-  if (bug(bugs::clickhouse_121361) && code != OpCode::ping && !service_.replica.core().leads()) is_sign_of_life = false;
+  if (bug(bugs::clickhouse_121361) && code != OpCode::ping && !service_.replica.core().leads())
+    is_sign_of_life = false;
   if (is_sign_of_life) {
     noted_after_ = service_.sessions.last_report_at();
     service_.sessions.note_activity(session_);
   }
 
-  if (code == OpCode::sasl) service_.env.trace.emit(sasl_refused, {{"peer", peer().host}, {"why", "SASL is not supported"}});
+  if (code == OpCode::sasl)
+    service_.env.trace.emit(sasl_refused,
+                            {{"peer", peer().host}, {"why", "SASL is not supported"}});
   const bool is_unknown = name_of(code).empty() || code == OpCode::check;
   const DataTree& tree = service_.replica.state().tree;
-  queued.cost = cost_of(queued.request, frame.size(), identities_, tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_);
+  queued.cost = cost_of(queued.request, frame.size(), identities_,
+                        tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_);
   if (frame.size() > small_frame_bytes) maybe_yield_before(queued.cost.time);
   if (is_unknown) {
     queued.error = ErrorCode::unimplemented;
   } else {
-    queued.error = is_whole ? refusal_of(queued.request, queued.cost) : ErrorCode::marshalling_error;
+    queued.error =
+        is_whole ? refusal_of(queued.request, queued.cost) : ErrorCode::marshalling_error;
   }
   is_ending_ = is_unknown || code == OpCode::close;
   queued.is_logged = queued.error == ErrorCode::ok && is_logged(code);
-  if (bug(bugs::zookeeper_1675) && code == OpCode::sync && service_.replica.core().leads()) queued.is_logged = false;
+  if (bug(bugs::zookeeper_1675) && code == OpCode::sync && service_.replica.core().leads())
+    queued.is_logged = false;
   if (queued.is_logged) {
     TRY(submit(std::move(queued), frame));
     return code == OpCode::reconfig ? finish_reconfig() : Result<>();
   }
-  if (!queue_.empty() && code == OpCode::get_data) TRY(queued.memory.grow(reply_bytes(tree, queued.request, session_, no_pause)));
+  if (!queue_.empty() && code == OpCode::get_data)
+    TRY(queued.memory.grow(reply_bytes(tree, queued.request, session_, no_pause)));
   if (!queue_.empty() && may_be_queued(code)) {
-    if (bug(bugs::clickhouse_28197) && queued.request.operation.watch) read_and_watch(queued.request);
+    if (bug(bugs::clickhouse_28197) && queued.request.operation.watch)
+      read_and_watch(queued.request);
     enqueue(std::move(queued));
     return {};
   }
   TRY(wait_for_queue());
-  const std::size_t bytes = may_be_queued(code) ? 0 : reply_bytes(tree, queued.request, session_, maybe_yield);
+  const std::size_t bytes =
+      may_be_queued(code) ? 0 : reply_bytes(tree, queued.request, session_, maybe_yield);
   if (!may_be_queued(code)) TRY(queued.memory.grow(bytes));
-  queued.error == ErrorCode::ok&& visits_descendants(code) ? respond_to_long_read(queued, bytes) : respond_locally(queued);
+  queued.error == ErrorCode::ok&& visits_descendants(code) ? respond_to_long_read(queued, bytes)
+                                                           : respond_locally(queued);
   return {};
 }
 
@@ -169,7 +190,8 @@ Result<> Connection::submit(Queued queued, const Slice& frame) {
   TRY(queued.memory.grow(queued.cost.acl_bytes));
   if (queued.cost.time >= costly_write_min) {
     queued.turn = TRY(service_.costly_writes.lock());
-    if (service_.now() < service_.next_costly_write_at) TRY(sleep_until(service_.next_costly_write_at));
+    if (service_.now() < service_.next_costly_write_at)
+      TRY(sleep_until(service_.next_costly_write_at));
   }
   if (tasks_.cancelled()) return Error(Errc::cancelled);
 
@@ -196,7 +218,8 @@ void Connection::dequeue() {
   queued_cost_ -= cost.time;
   service_.queued_cost -= cost.time;
   queued_ephemeral_bytes_ -= cost.ephemeral_bytes;
-  if (queue_.front().turn) service_.next_costly_write_at = after(service_.now(), pause_after(cost.time));
+  if (queue_.front().turn)
+    service_.next_costly_write_at = after(service_.now(), pause_after(cost.time));
   queue_.pop_front();
 }
 
@@ -208,7 +231,8 @@ Result<> Connection::finish_reconfig() {
   TRY(wait_for_queue());
   const Time give_up_at = after(service_.now(), timeout_ / 3);
   const Replica& replica = service_.replica;
-  while (!has_voters_of(replica.core(), replica.state().configuration().members) && service_.now() < give_up_at)
+  while (!has_voters_of(replica.core(), replica.state().configuration().members) &&
+         service_.now() < give_up_at)
     TRY(sleep_until(after(service_.now(), service_.config.round_interval() / 4)));
   holds_output_ = false;
   writer_news_.notify_one();
@@ -218,13 +242,16 @@ Result<> Connection::finish_reconfig() {
 void Connection::take_write_outcome(const Outcome& outcome) {
   if (tasks_.cancelled()) return;
   respond(queue_.front(), outcome.reply);
-  for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue()) respond_locally(queue_.front());
+  for (dequeue(); !queue_.empty() && !queue_.front().is_logged; dequeue())
+    respond_locally(queue_.front());
   reader_news_.notify_one();
 }
 
 void Connection::respond_locally(const Queued& queued) {
   const Request& request = queued.request;
-  respond(queued, queued.error == ErrorCode::ok ? carry_out(request) : Reply{.code = request.code(), .error = queued.error});
+  respond(queued, queued.error == ErrorCode::ok
+                      ? carry_out(request)
+                      : Reply{.code = request.code(), .error = queued.error});
 }
 
 }  // namespace faultline::zookeeper

@@ -7,8 +7,9 @@
 // response is not queued: the reading fiber stops until the queue is empty, and first reserves the
 // memory for the response.
 //
-// Work whose size a client chooses is done by these two fibers, which yield: long reads, restored watches, and the events of
-// large transactions. Writes cannot yield, so write_cost.h limits how many of them are in the log.
+// Work whose size a client chooses is done by these two fibers, which yield: long reads, restored
+// watches, and the events of large transactions. Writes cannot yield, so write_cost.h limits how
+// many of them are in the log.
 //
 // The implementation is in connection.cc (lifecycle and queue), output.cc (responses and events),
 // handshake.cc (sessions) and local_requests.cc (requests that need no log).
@@ -42,7 +43,8 @@ struct Traffic {
   Duration latency_sum{};
 };
 
-/// The changes of a transaction that has fired watches. Its receivers share it until the last one has sent its events.
+/// The changes of a transaction that has fired watches. Its receivers share it until the last one
+/// has sent its events.
 struct EventBatch {
   Zxid zxid = 0;
   std::vector<Change> changes{};
@@ -125,7 +127,9 @@ class Connection {
   void encode_event(codec::Encoder& encoder, const Change& change, Zxid zxid);
   void defer(DeferredEvents events);
   void check_unsent_events();
-  std::size_t unsent_bytes() const { return output_.size() + writing_bytes_ + deferred_bytes_ + batch_bytes_; }
+  std::size_t unsent_bytes() const {
+    return output_.size() + writing_bytes_ + deferred_bytes_ + batch_bytes_;
+  }
   void output_grew();
   Result<> write_output();
   Result<> write_pieces(const std::vector<Slice>& pieces);
@@ -157,7 +161,8 @@ class Connection {
   std::int64_t sequence_ = 0;  // The number of the last submitted write.
   Duration timeout_{};
   Time own_lease_{};  // The connection's handshake went through the log after this time.
-  Time noted_after_ = no_deadline;  // The time of the report after which the session was last marked as active.
+  /// The time of the report after which the session was last marked as active.
+  Time noted_after_ = no_deadline;
   Identities identities_;
   AccessCheck access_{identities_};
   Zxid last_zxid_sent_ = 0;
@@ -176,11 +181,12 @@ class Connection {
   codec::Encoder output_;
   std::size_t writing_bytes_ = 0;
   std::size_t deferred_bytes_ = 0;  // The number of deferred bytes that only this connection holds.
-  std::size_t batch_bytes_ = 0;  // The size of the event batches that are shared with other connections.
+  /// The size of the event batches that are shared with other connections.
+  std::size_t batch_bytes_ = 0;
   MemoryCharge output_memory_;
   Time reading_since_ = no_deadline;  // The time at which the wait for the rest of a frame began.
   Time writing_since_ = no_deadline;
-  Time deadline_;  // The deadline for the handshake or for the shutdown.
+  Time deadline_;           // The deadline for the handshake or for the shutdown.
   bool is_ending_ = false;  // Whether the connection ends after the current request.
   bool has_stopped_reading_ = false;
   bool holds_output_ = false;

@@ -26,7 +26,9 @@ struct ImportFile {
   Import import;
   std::uint32_t crc = 0;  // The checksum of the snapshot.
 
-  static bool fields(auto& io, auto& self) { return io(self.import.zxid, self.import.snapshot, self.crc); }
+  static bool fields(auto& io, auto& self) {
+    return io(self.import.zxid, self.import.snapshot, self.crc);
+  }
 };
 
 Time disk_deadline(Env& env) { return after(env.clock.now(), disk_timeout); }
@@ -37,18 +39,22 @@ raft::ReplicaKey founder_key(std::int32_t id) {
 
 Slice encode_identity(const Identity& identity) {
   const raft::DirectoryId& directory = identity.key.directory;
-  return codec::seal_checkpoint(fmt::format("server {}\ndirectory {} {}\nimported {}\n", identity.key.node.value(),
-                                            static_cast<std::int64_t>(directory.high), static_cast<std::int64_t>(directory.low),
-                                            identity.imported));
+  return codec::seal_checkpoint(
+      fmt::format("server {}\ndirectory {} {}\nimported {}\n", identity.key.node.value(),
+                  static_cast<std::int64_t>(directory.high),
+                  static_cast<std::int64_t>(directory.low), identity.imported));
 }
 
 Result<Identity> read_identity_file(Env& env, std::string_view path) {
-  const Slice file = TRY(read_with_retries(env.disk, env.clock, path, identity_bytes_max, disk_timeout));
+  const Slice file =
+      TRY(read_with_retries(env.disk, env.clock, path, identity_bytes_max, disk_timeout));
   std::vector<std::int64_t> numbers;
   for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(file)))
     numbers.insert(numbers.end(), line.numbers.begin(), line.numbers.end());
-  if (numbers.size() != 4) return Error(Errc::corrupt, "expected the lines server, directory and imported");
-  const raft::DirectoryId directory{static_cast<std::uint64_t>(numbers[1]), static_cast<std::uint64_t>(numbers[2])};
+  if (numbers.size() != 4)
+    return Error(Errc::corrupt, "expected the lines server, directory and imported");
+  const raft::DirectoryId directory{static_cast<std::uint64_t>(numbers[1]),
+                                    static_cast<std::uint64_t>(numbers[2])};
   return Identity{{raft::NodeId(static_cast<std::int32_t>(numbers[0])), directory}, numbers[3]};
 }
 
@@ -59,16 +65,19 @@ bool Identity::is_founder() const { return key == founder_key(key.node.value());
 bool Identity::has_founded_alone() const { return key.directory.high == founded_alone; }
 
 Result<std::optional<Identity>> read_identity(Env& env) {
-  const std::array copies{read_identity_file(env, identity_files[0]), read_identity_file(env, identity_files[1])};
+  const std::array copies{read_identity_file(env, identity_files[0]),
+                          read_identity_file(env, identity_files[1])};
   for (const Result<Identity>& copy : copies) {
     if (!copy && !content_is_lost(copy.error())) return copy.error();
   }
   const Result<Identity>& identity = copies[0] ? copies[0] : copies[1];
-  if (!identity && copies[0].error() == Errc::not_found && copies[1].error() == Errc::not_found) return std::optional<Identity>();
+  if (!identity && copies[0].error() == Errc::not_found && copies[1].error() == Errc::not_found)
+    return std::optional<Identity>();
   if (!identity) return Error(Errc::corrupt, "both copies of the file 'identity' are damaged");
   for (std::size_t i = 0; i < copies.size(); ++i) {
     if (copies[i]) continue;
-    env.trace.emit(identity_restored, {{"file", identity_files[i]}, {"detail", to_string(copies[i].error())}});
+    env.trace.emit(identity_restored,
+                   {{"file", identity_files[i]}, {"detail", to_string(copies[i].error())}});
     TRY(replace_file(env.disk, identity_files[i], encode_identity(*identity), disk_deadline(env)));
   }
   // The process that wrote the identity files may have ended before their names were durable.
@@ -77,10 +86,14 @@ Result<std::optional<Identity>> read_identity(Env& env) {
 }
 
 Result<> write_import(Env& env, State& state) {
-  if (TRY(read_identity(env))) return Error(Errc::already_exists, "a server has run on this directory; import into an empty one");
+  if (TRY(read_identity(env)))
+    return Error(Errc::already_exists,
+                 "a server has run on this directory; import into an empty one");
   const Slice snapshot = encode_snapshot(state);
   if (snapshot.size() > INT32_MAX) return Error(Errc::too_large, "the tree has more than 2 GiB");
-  return replace_file(env.disk, import_file, to_jute(ImportFile{{state.zxid, snapshot}, crc32c(snapshot.bytes())}), no_deadline);
+  return replace_file(env.disk, import_file,
+                      to_jute(ImportFile{{state.zxid, snapshot}, crc32c(snapshot.bytes())}),
+                      no_deadline);
 }
 
 Result<Import> read_import(Env& env) {
@@ -89,15 +102,16 @@ Result<Import> read_import(Env& env) {
     const auto foreign = env.disk.list(apache_directory, disk_deadline(env));
     if (!foreign || foreign->empty()) return Import();
     return Error(Errc::invalid_argument,
-                 "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper import` imports them; "
-                 "to begin with an empty tree, move version-2 away");
+                 "the data directory holds the files of Apache ZooKeeper. `faultline zookeeper "
+                 "import` imports them; to begin with an empty tree, move version-2 away");
   }
   const Result<ImportFile> file = from_jute<ImportFile>(TRY(bytes));
   if (file && file->crc == crc32c(file->import.snapshot.bytes())) return file->import;
   return Error(Errc::corrupt, "the file 'imported' is damaged; import again");
 }
 
-Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how, const Import& import) {
+Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how,
+                                  const Import& import) {
   Identity identity{founder_key(config.id), import.zxid};
   std::vector<raft::Voter> voters;
   if (how == Founding::found) {
@@ -114,7 +128,8 @@ Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding
   }
 
   const Slice snapshot = how == Founding::found_alone ? import.snapshot : Slice();
-  TRY(quorum::Node::format(env, node_config(config, identity.key), raft::VoterSet(std::move(voters)), snapshot));
+  TRY(quorum::Node::format(env, node_config(config, identity.key),
+                           raft::VoterSet(std::move(voters)), snapshot));
   for (const std::string_view path : identity_files)
     TRY(replace_file(env.disk, path, encode_identity(identity), disk_deadline(env)));
   if (!import.snapshot.empty()) TRY(env.disk.remove(import_file, disk_deadline(env)));

@@ -1,6 +1,7 @@
 // The data directory of a server.
 //
-//   identity, identity.copy   the server's id, the directory's id, and the import with which its ensemble began
+//   identity, identity.copy   the server's id, the directory's id, and the import with which its
+//                             ensemble began
 //   quorum/                   vote, log and snapshots (quorum/store/store.h)
 //   imported                  the result of `faultline zookeeper import`, until the first start
 //   reserve                   space for a full disk (reserve/disk_reserve.h)
@@ -46,7 +47,8 @@ Result<Import> read_import(Env& env);
 
 /// Formats a new directory for a server. Suspends. Requires: `how` is found, found_alone or join.
 /// Errors: corrupt (a server has run on it, and its identity is gone); as the disk.
-Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how, const Import& import);
+Result<Identity> format_directory(Env& env, const ServerConfig& config, Founding how,
+                                  const Import& import);
 
 quorum::NodeConfig node_config(const ServerConfig& config, const raft::ReplicaKey& self);
 

@@ -1,7 +1,8 @@
 // Pure functions that decide what a server with an empty data directory does.
 //
-// ZooKeeper's files do not say whether an ensemble is new. But a voter that has lost its disk must not vote as if nothing had
-// happened: it has forgotten what it acknowledged. So the server asks the others first.
+// ZooKeeper's files do not say whether an ensemble is new. But a voter that has lost its disk must
+// not vote as if nothing had happened: it has forgotten what it acknowledged. So the server asks
+// the others first.
 //
 // - If a majority has never held an election, the server *founds* the ensemble as one of the first
 //   voters. Its directory id is derived from its server id, so that all founders write the same
@@ -10,8 +11,8 @@
 //   follows as an observer until the leader has replaced the server's old voter entry
 //   (membership.h).
 //
-// Imported data may differ from server to server. The server with the newest import founds the ensemble alone, when all others
-// have said that they are empty, and they join it.
+// Imported data may differ from server to server. The server with the newest import founds the
+// ensemble alone, when all others have said that they are empty, and they join it.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +37,9 @@ struct Standing {
   Zxid imported = -1;
   bool is_founder = false;  // This flag has the same meaning as in Identity.
 
-  static bool fields(auto& io, auto& self) { return io(self.phase, self.imported, self.is_founder); }
+  static bool fields(auto& io, auto& self) {
+    return io(self.phase, self.imported, self.is_founder);
+  }
 };
 
 enum class Founding : std::uint8_t {

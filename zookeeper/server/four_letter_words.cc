@@ -14,12 +14,16 @@ namespace {
 // `dump` lists at most this many ephemeral znodes, so that its response is bounded.
 constexpr std::size_t dumped_paths_max = 10'000;
 
-std::int64_t milliseconds_in(Duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }
+std::int64_t milliseconds_in(Duration time) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
+}
 
 struct Latency {
   explicit Latency(const Traffic& traffic)
-      : min(traffic.responded == 0 ? 0 : milliseconds_in(traffic.latency_min)), max(milliseconds_in(traffic.latency_max)) {
-    const std::int64_t microseconds = traffic.latency_sum.count() / std::max<std::int64_t>(traffic.responded, 1) / 1000;
+      : min(traffic.responded == 0 ? 0 : milliseconds_in(traffic.latency_min)),
+        max(milliseconds_in(traffic.latency_max)) {
+    const std::int64_t microseconds =
+        traffic.latency_sum.count() / std::max<std::int64_t>(traffic.responded, 1) / 1000;
     mean = fmt::format("{}.{:03}", microseconds / 1000, microseconds % 1000);
   }
 
@@ -37,13 +41,16 @@ std::string connection_lines(const Service& service, bool with_sessions) {
   std::string text;
   for (const auto& [id, connection] : service.connections()) {
     const Traffic& traffic = connection->traffic();
-    text += fmt::format(" /{}[{}](queued={},recved={},sent={}", to_string(connection->peer()), connection->session() != 0 ? 1 : 0,
-                        connection->outstanding(), traffic.received, traffic.sent);
+    text += fmt::format(" /{}[{}](queued={},recved={},sent={}", to_string(connection->peer()),
+                        connection->session() != 0 ? 1 : 0, connection->outstanding(),
+                        traffic.received, traffic.sent);
     if (with_sessions && connection->session() != 0) {
       const Latency latency(traffic);
-      text += fmt::format(",sid={},to={},minlat={},avglat={},maxlat={}", hex(connection->session()),
-                          milliseconds_in(connection->timeout()), latency.min,
-                          milliseconds_in(traffic.latency_sum) / std::max<std::int64_t>(traffic.responded, 1), latency.max);
+      text += fmt::format(
+          ",sid={},to={},minlat={},avglat={},maxlat={}", hex(connection->session()),
+          milliseconds_in(connection->timeout()), latency.min,
+          milliseconds_in(traffic.latency_sum) / std::max<std::int64_t>(traffic.responded, 1),
+          latency.max);
     }
     text += ")\n";
   }
@@ -53,34 +60,45 @@ std::string connection_lines(const Service& service, bool with_sessions) {
 std::string summary(const Service& service, const std::string& clients) {
   const Latency latency(service.traffic);
   return fmt::format(
-      "Zookeeper version: {}\n{}Latency min/avg/max: {}/{}/{}\nReceived: {}\nSent: {}\nConnections: {}\nOutstanding: {}\n"
+      "Zookeeper version: {}\n{}Latency min/avg/max: {}/{}/{}\nReceived: {}\nSent: "
+      "{}\nConnections: {}\nOutstanding: {}\n"
       "Zxid: {}\nMode: {}\nNode count: {}\n",
-      version_of(service), clients, latency.min, latency.mean, latency.max, service.traffic.received, service.traffic.sent,
-      service.connections().size(), outstanding_of(service), hex(service.replica.state().zxid), mode_of(service),
+      version_of(service), clients, latency.min, latency.mean, latency.max,
+      service.traffic.received, service.traffic.sent, service.connections().size(),
+      outstanding_of(service), hex(service.replica.state().zxid), mode_of(service),
       service.replica.state().tree.size() + 1);  // ZooKeeper counts its root twice.
 }
 
 std::string monitor_lines(const Service& service) {
-  std::string text = fmt::format("zk_version\t{}\nzk_server_state\t{}\nzk_avg_latency\t{}\n", version_of(service),
-                                 mode_of(service), Latency(service.traffic).mean);
-  for (const Metric& metric : metrics_of(service)) text += fmt::format("zk_{}\t{}\n", metric.name, metric.value);
+  std::string text =
+      fmt::format("zk_version\t{}\nzk_server_state\t{}\nzk_avg_latency\t{}\n", version_of(service),
+                  mode_of(service), Latency(service.traffic).mean);
+  for (const Metric& metric : metrics_of(service))
+    text += fmt::format("zk_{}\t{}\n", metric.name, metric.value);
   return text;
 }
 
 std::string settings(const Service& service) {
   const ServerConfig& config = service.config;
   const std::string text = fmt::format(
-      "clientPort={}\ndataDir={}\ntickTime={}\nmaxClientCnxns={}\nminSessionTimeout={}\nmaxSessionTimeout={}\nserverId={}\n",
+      "clientPort={}\ndataDir={}\ntickTime={}\nmaxClientCnxns={}\nminSessionTimeout={}"
+      "\nmaxSessionTimeout={}\nserverId={}\n",
       config.client_port, config.data_directory, config.tick_ms, config.connections_per_address_max,
-      config.session_timeout_ms_min, config.session_timeout_ms_max, config.members.empty() ? 0 : config.id);
-  return config.members.empty() ? text : text + "membership: \n" + to_string(service.replica.state().configuration());
+      config.session_timeout_ms_min, config.session_timeout_ms_max,
+      config.members.empty() ? 0 : config.id);
+  return config.members.empty()
+             ? text
+             : text + "membership: \n" + to_string(service.replica.state().configuration());
 }
 
 std::string dump(const Service& service) {
   const State& state = service.replica.state();
-  std::string text = fmt::format("SessionTracker dump:\nGlobal Sessions({}):\n", state.sessions.size());
-  for (const auto& [id, session] : state.sessions) text += fmt::format("{}\t{}ms\n", hex(id), session.timeout_ms);
-  text += fmt::format("ephemeral nodes dump:\nSessions with Ephemerals ({}):\n", state.tree.ephemerals().size());
+  std::string text =
+      fmt::format("SessionTracker dump:\nGlobal Sessions({}):\n", state.sessions.size());
+  for (const auto& [id, session] : state.sessions)
+    text += fmt::format("{}\t{}ms\n", hex(id), session.timeout_ms);
+  text += fmt::format("ephemeral nodes dump:\nSessions with Ephemerals ({}):\n",
+                      state.tree.ephemerals().size());
   std::size_t left = dumped_paths_max;
   for (const auto& [id, paths] : state.tree.ephemerals()) {
     text += hex(id) + ":\n";
@@ -94,7 +112,8 @@ std::string dump(const Service& service) {
 
 // `srvr` and `stat` end with two lines that ZooKeeper does not have. `faultline health` reads them.
 
-/// The line is missing if an older program has founded the ensemble, because then its history has no id.
+/// The line is missing if an older program has founded the ensemble, because then its history has
+/// no id.
 std::string history_id_line(const Service& service) {
   const raft::Incarnation founder = service.replica.node().core().history().lineage->founder;
   return founder.known() ? fmt::format("History: {:016x}{:016x}\n", founder.high, founder.low) : "";
@@ -106,13 +125,15 @@ std::string other_history_line(const Service& service) {
   if (others.empty()) return {};
   std::string what = node.history_conflict();
   if (what.empty())
-    what = fmt::format("server {} has met another history on server {}", service.config.id, fmt::join(others, ", "));
+    what = fmt::format("server {} has met another history on server {}", service.config.id,
+                       fmt::join(others, ", "));
   return fmt::format("Other history: {}\n", what);
 }
 
 bool is_allowed(std::string_view word, const ServerConfig& config) {
   const std::vector<std::string_view> allowed = list_items(config.four_letter_words);
-  return word == "srvr" || std::ranges::count(allowed, word) > 0 || std::ranges::count(allowed, "*") > 0;
+  return word == "srvr" || std::ranges::count(allowed, word) > 0 ||
+         std::ranges::count(allowed, "*") > 0;
 }
 
 }  // namespace
@@ -122,20 +143,26 @@ std::optional<std::string> respond_to_four_letter_word(std::int32_t first, const
   store_be(letters.data(), first);
   const std::string_view word = as_text(letters);
 
-  constexpr std::string_view words = "ruok isro envi srvr stat mntr conf cons wchs dump wchc wchp crst srst dirs gtmk stmk hash";
+  constexpr std::string_view words =
+      "ruok isro envi srvr stat mntr conf cons wchs dump wchc wchp crst srst dirs gtmk stmk hash";
   if (std::ranges::count(list_items(words, " "), word) == 0) return std::nullopt;
-  if (!is_allowed(word, service.config)) return fmt::format("{} is not executed because it is not in the whitelist.\n", word);
+  if (!is_allowed(word, service.config))
+    return fmt::format("{} is not executed because it is not in the whitelist.\n", word);
 
   if (word == "ruok") return "imok";
   if (word == "isro") {
     if (!service.is_serving()) return "null";
     return service.is_disk_full() || service.is_tree_full() ? "ro" : "rw";
   }
-  if (word == "envi") return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
+  if (word == "envi")
+    return fmt::format("Environment:\nzookeeper.version={}\n", version_of(service));
 
-  if (!service.is_serving()) return "This ZooKeeper instance is not currently serving requests\n" + other_history_line(service);
+  if (!service.is_serving())
+    return "This ZooKeeper instance is not currently serving requests\n" +
+           other_history_line(service);
   if (word == "srvr" || word == "stat") {
-    const std::string clients = word == "stat" ? "Clients:\n" + connection_lines(service, false) : "";
+    const std::string clients =
+        word == "stat" ? "Clients:\n" + connection_lines(service, false) : "";
     return summary(service, clients) + history_id_line(service) + other_history_line(service);
   }
   if (word == "mntr") return monitor_lines(service);
@@ -145,8 +172,8 @@ std::optional<std::string> respond_to_four_letter_word(std::int32_t first, const
   if (word != "wchs") return fmt::format("{} is not supported by this server.\n", word);
 
   const WatchTable& watches = service.watches;
-  return fmt::format("{} connections watching {} paths\nTotal watches:{}\n", watches.watcher_count(), watches.path_count(),
-                     watches.size());
+  return fmt::format("{} connections watching {} paths\nTotal watches:{}\n",
+                     watches.watcher_count(), watches.path_count(), watches.size());
 }
 
 }  // namespace faultline::zookeeper

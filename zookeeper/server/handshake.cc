@@ -17,7 +17,8 @@ constexpr TracePoint client_is_ahead{"zookeeper.client_is_ahead", TraceLevel::wa
 constexpr TracePoint too_many_sessions{"zookeeper.too_many_sessions", TraceLevel::warning};
 
 bool is_password_of(const Session& session, std::string_view password) {
-  return password.size() == session.password.size() && memeql_sec(password.data(), session.password.data(), password.size()) != 0;
+  return password.size() == session.password.size() &&
+         memeql_sec(password.data(), session.password.data(), password.size()) != 0;
 }
 
 }  // namespace
@@ -32,22 +33,26 @@ Result<> Connection::begin_tls(tls::TlsStream& secure) {
 Result<bool> Connection::shake_hands() {
   const ConnectRequest request = TRY(from_jute<ConnectRequest>(TRY(frames_.next())));
   ++service_.traffic.received;
-  if (service_.sends_clients_away()) return Error(Errc::no_space, std::string(why_clients_are_sent_away));
+  if (service_.sends_clients_away())
+    return Error(Errc::no_space, std::string(why_clients_are_sent_away));
   if (!service_.is_serving()) return Error(Errc::unreachable, "there is no leader");
   const ServerConfig& config = service_.config;
-  const auto timeout_ms = static_cast<std::int32_t>(
-      std::clamp<std::int64_t>(request.timeout_ms, config.session_timeout_ms_min, config.session_timeout_ms_max));
+  const auto timeout_ms = static_cast<std::int32_t>(std::clamp<std::int64_t>(
+      request.timeout_ms, config.session_timeout_ms_min, config.session_timeout_ms_max));
   timeout_ = std::chrono::milliseconds(timeout_ms);
 
-  // A client that has seen more than the quorum has committed comes from another ensemble, or from before a loss of data.
+  // A client that has seen more than the quorum has committed comes from another ensemble, or from
+  // before a loss of data.
   const State& state = service_.replica.state();
-  if (request.session == 0 && request.last_zxid_seen > state.zxid) TRY(pass_through_log({.kind = Command::Kind::barrier}));
+  if (request.session == 0 && request.last_zxid_seen > state.zxid)
+    TRY(pass_through_log({.kind = Command::Kind::barrier}));
   if (request.session != 0) TRY(resume_session(request, timeout_ms));
   bool is_ahead = request.last_zxid_seen > state.zxid;
   if (bug(bugs::clickhouse_90016)) is_ahead = false;
   if (is_ahead) {
-    service_.env.trace.emit(client_is_ahead,
-                            {{"peer", peer().host}, {"seen", hex(request.last_zxid_seen)}, {"zxid", hex(state.zxid)}});
+    service_.env.trace.emit(
+        client_is_ahead,
+        {{"peer", peer().host}, {"seen", hex(request.last_zxid_seen)}, {"zxid", hex(state.zxid)}});
     return false;
   }
   if (request.session == 0) TRY(open_session(timeout_ms));
@@ -56,7 +61,8 @@ Result<bool> Connection::shake_hands() {
   ConnectResponse response;
   if (request.read_only) response.read_only = false;
   if (session_ != 0) {
-    if (tasks_.cancelled()) return Error(Errc::cancelled);  // The session has already ended or moved.
+    // The session has already ended or moved.
+    if (tasks_.cancelled()) return Error(Errc::cancelled);
     response.timeout_ms = timeout_ms;
     response.session = session_;
     response.password = state.sessions.at(session_).password;
@@ -71,10 +77,13 @@ Result<bool> Connection::shake_hands() {
 
 Result<> Connection::open_session(std::int32_t timeout_ms) {
   if (std::ssize(service_.replica.state().sessions) >= service_.config.sessions_max) {
-    service_.env.trace.emit(too_many_sessions, {{"peer", peer().host}, {"maxSessions", service_.config.sessions_max}});
+    service_.env.trace.emit(too_many_sessions,
+                            {{"peer", peer().host}, {"maxSessions", service_.config.sessions_max}});
     return Error(Errc::resource_exhausted, "too many sessions");
   }
-  TRY(pass_through_log({.kind = Command::Kind::open, .timeout_ms = timeout_ms, .password = service_.sample_password()}));
+  TRY(pass_through_log({.kind = Command::Kind::open,
+                        .timeout_ms = timeout_ms,
+                        .password = service_.sample_password()}));
   return {};
 }
 
@@ -82,17 +91,21 @@ Result<> Connection::open_session(std::int32_t timeout_ms) {
 /// session's real owner is not affected.
 Result<> Connection::resume_session(const ConnectRequest& request, std::int32_t timeout_ms) {
   const State& state = service_.replica.state();
-  if (state.session(request.session) == nullptr) TRY(pass_through_log({.kind = Command::Kind::barrier}));
+  if (state.session(request.session) == nullptr)
+    TRY(pass_through_log({.kind = Command::Kind::barrier}));
 
   // A resume fails if this server had not yet applied the previous resume. After the failure it
   // has, so the loop retries.
   for (;;) {
     const Session* const session = state.session(request.session);
     if (session == nullptr || !is_password_of(*session, request.password)) return {};
-    if (stream_->peer_has_ended()) return Error(Errc::connection_reset, "the client has given up its handshake");
+    if (stream_->peer_has_ended())
+      return Error(Errc::connection_reset, "the client has given up its handshake");
 
-    const Command resume{
-        .kind = Command::Kind::resume, .session = request.session, .epoch = session->epoch, .timeout_ms = timeout_ms};
+    const Command resume{.kind = Command::Kind::resume,
+                         .session = request.session,
+                         .epoch = session->epoch,
+                         .timeout_ms = timeout_ms};
     if (bug(bugs::clickhouse_90016)) {
       service_.replica.submit(resume);
       own_lease_ = service_.now();

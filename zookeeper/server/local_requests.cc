@@ -18,10 +18,13 @@ constexpr TracePoint too_many_ephemerals{"zookeeper.too_many_ephemerals", TraceL
 constexpr std::size_t identities_bytes_max = 2048;
 
 bool may_grow_tree(const Operation& operation) {
-  return is_create(operation.code) || operation.code == OpCode::set_data || operation.code == OpCode::set_acl;
+  return is_create(operation.code) || operation.code == OpCode::set_data ||
+         operation.code == OpCode::set_acl;
 }
 
-bool asks_for_ttl(const Operation& operation) { return is_create(operation.code) && has_ttl(operation.mode); }
+bool asks_for_ttl(const Operation& operation) {
+  return is_create(operation.code) && has_ttl(operation.mode);
+}
 
 bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
   return holds(request.operation) || std::ranges::any_of(request.multi, holds);
@@ -33,15 +36,21 @@ bool any_operation(const Request& request, bool (*holds)(const Operation&)) {
 ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) const {
   if (request.code() == OpCode::sasl) return ErrorCode::auth_failed;
   if (request.code() == OpCode::reconfig) return refusal_of(request.reconfig);
-  if (!service_.config.has_ttl_znodes && any_operation(request, asks_for_ttl)) return ErrorCode::unimplemented;
-  if (any_operation(request, may_grow_tree) && !service_.admits_growth()) return ErrorCode::quota_exceeded;
+  if (!service_.config.has_ttl_znodes && any_operation(request, asks_for_ttl))
+    return ErrorCode::unimplemented;
+  if (any_operation(request, may_grow_tree) && !service_.admits_growth())
+    return ErrorCode::quota_exceeded;
 
-  // The end of a session deletes all of its ephemeral znodes in one transaction, which cannot yield.
+  // The end of a session deletes all of its ephemeral znodes in one transaction, which cannot
+  // yield.
   if (cost.ephemeral_bytes == 0) return ErrorCode::ok;
-  const std::size_t held = service_.replica.state().tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_;
-  if (std::cmp_less_equal(held + cost.ephemeral_bytes, service_.config.ephemeral_bytes_max)) return ErrorCode::ok;
-  service_.env.trace.emit(too_many_ephemerals,
-                          {{"session", hex(session_)}, {"maxEphemeralBytes", service_.config.ephemeral_bytes_max}});
+  const std::size_t held =
+      service_.replica.state().tree.ephemeral_bytes_of(session_) + queued_ephemeral_bytes_;
+  if (std::cmp_less_equal(held + cost.ephemeral_bytes, service_.config.ephemeral_bytes_max))
+    return ErrorCode::ok;
+  service_.env.trace.emit(
+      too_many_ephemerals,
+      {{"session", hex(session_)}, {"maxEphemeralBytes", service_.config.ephemeral_bytes_max}});
   return ErrorCode::quota_exceeded;
 }
 
@@ -49,18 +58,26 @@ ErrorCode Connection::refusal_of(const Request& request, const WriteCost& cost) 
 ErrorCode Connection::refusal_of(const Reconfig& change) const {
   if (!service_.config.is_reconfig_enabled) return ErrorCode::reconfig_disabled;
   if (service_.config.members.empty()) return ErrorCode::unimplemented;
-  const Result<Members> members = reconfigured(service_.replica.state().configuration().members, change);
+  const Result<Members> members =
+      reconfigured(service_.replica.state().configuration().members, change);
   const StoredAcl& acl = *service_.replica.state().tree.find(config_path)->acl;
   if (!members || !AccessCheck(identities_).permits(acl, permission::write)) return ErrorCode::ok;
-  const auto live = std::ranges::count_if(service_.sessions.live_servers(),
-                                          [&](std::int32_t id) { return members->contains(id) && !members->at(id).is_observer; });
-  return static_cast<std::size_t>(live) > count_participants(*members) / 2 ? ErrorCode::ok : ErrorCode::new_config_no_quorum;
+  const auto live = std::ranges::count_if(service_.sessions.live_servers(), [&](std::int32_t id) {
+    return members->contains(id) && !members->at(id).is_observer;
+  });
+  return static_cast<std::size_t>(live) > count_participants(*members) / 2
+             ? ErrorCode::ok
+             : ErrorCode::new_config_no_quorum;
 }
 
 Reply Connection::carry_out(const Request& request) {
   const Operation& operation = request.operation;
-  const auto outcome = [&](ErrorCode error) { return Reply{.code = operation.code, .error = error}; };
-  const auto unless = [&](bool succeeded, ErrorCode error) { return outcome(succeeded ? ErrorCode::ok : error); };
+  const auto outcome = [&](ErrorCode error) {
+    return Reply{.code = operation.code, .error = error};
+  };
+  const auto unless = [&](bool succeeded, ErrorCode error) {
+    return outcome(succeeded ? ErrorCode::ok : error);
+  };
   WatchTable& watches = service_.watches;
 
   switch (operation.code) {
@@ -71,12 +88,15 @@ Reply Connection::carry_out(const Request& request) {
     case OpCode::set_watches:
     case OpCode::set_watches2: return outcome(restore_watches(request.watches));
     case OpCode::add_watch:
-      return unless(watches.add(id_, operation.path, operation.recursive ? watch::recursive : watch::persistent),
+      return unless(watches.add(id_, operation.path,
+                                operation.recursive ? watch::recursive : watch::persistent),
                     ErrorCode::quota_exceeded);
     case OpCode::check_watches:
-      return unless(watches.has(id_, operation.path, kinds_of(operation.watcher_type)), ErrorCode::no_watcher);
+      return unless(watches.has(id_, operation.path, kinds_of(operation.watcher_type)),
+                    ErrorCode::no_watcher);
     case OpCode::remove_watches:
-      return unless(watches.remove(id_, operation.path, kinds_of(operation.watcher_type)), ErrorCode::no_watcher);
+      return unless(watches.remove(id_, operation.path, kinds_of(operation.watcher_type)),
+                    ErrorCode::no_watcher);
     default: return read_and_watch(request);
   }
 }
@@ -86,14 +106,16 @@ Reply Connection::read_and_watch(const Request& request) {
   const DataTree& tree = service_.replica.state().tree;
   Reply reply = begin_read(tree, request, session_, access_);
   const WatchKinds kind = watch_of(request.operation, reply.error);
-  if (kind != 0 && !service_.watches.add(id_, request.operation.path, kind)) reply.error = ErrorCode::quota_exceeded;
+  if (kind != 0 && !service_.watches.add(id_, request.operation.path, kind))
+    reply.error = ErrorCode::quota_exceeded;
   finish_read(tree, request, reply, maybe_yield);
   return reply;
 }
 
 ErrorCode Connection::authenticate(const Id& credentials) {
   if (credentials.scheme == "ip") return ErrorCode::ok;
-  if (credentials.scheme == "x509" && std::ranges::count(identities_, "x509", &Id::scheme) > 0) return ErrorCode::ok;
+  if (credentials.scheme == "x509" && std::ranges::count(identities_, "x509", &Id::scheme) > 0)
+    return ErrorCode::ok;
   if (credentials.scheme != "digest") return ErrorCode::auth_failed;
   const Id identity = digest_identity(credentials.id);
   if (std::ranges::count(identities_, identity) > 0) return ErrorCode::ok;
@@ -115,13 +137,17 @@ ErrorCode Connection::restore_watches(const WatchSet& watches) {
     return !tasks_.cancelled();
   };
   bool all_fit = true;
-  const auto add = [&](const std::string& path, WatchKinds kind) { all_fit = all_fit && service_.watches.add(id_, path, kind); };
+  const auto add = [&](const std::string& path, WatchKinds kind) {
+    all_fit = all_fit && service_.watches.add(id_, path, kind);
+  };
 
-  for (const auto& [list, paths] : {std::pair(Restored::data, &watches.data), std::pair(Restored::exist, &watches.exist),
-                                    std::pair(Restored::children, &watches.children)}) {
+  for (const auto& [list, paths] :
+       {std::pair(Restored::data, &watches.data), std::pair(Restored::exist, &watches.exist),
+        std::pair(Restored::children, &watches.children)}) {
     for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) {
       const Znode* const node = service_.replica.state().tree.find(*path);
-      if (const std::optional<EventType> missed = missed_event(list, node, watches.last_zxid_seen)) {
+      if (const std::optional<EventType> missed =
+              missed_event(list, node, watches.last_zxid_seen)) {
         reachable(probes::watch_caught_up);
         encode_event(output_, {*missed, *path, node != nullptr ? node->acl : nullptr}, -1);
         check_unsent_events();
@@ -130,8 +156,8 @@ ErrorCode Connection::restore_watches(const WatchSet& watches) {
       }
     }
   }
-  for (const auto& [kind, paths] :
-       {std::pair(watch::persistent, &watches.persistent), std::pair(watch::recursive, &watches.recursive)}) {
+  for (const auto& [kind, paths] : {std::pair(watch::persistent, &watches.persistent),
+                                    std::pair(watch::recursive, &watches.recursive)}) {
     for (auto path = paths->begin(); path != paths->end() && goes_on(); ++path) add(*path, kind);
   }
   // Close the connection, because clients ignore the response to setWatches and would wait for the

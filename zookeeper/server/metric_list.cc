@@ -13,7 +13,8 @@ std::string_view mode_of(const Service& service) {
   // A participant that is about to become a voter is not called an observer.
   const Members members = service.replica.state().configuration().members;
   const auto self = members.find(service.config.id);
-  return core.is_voter() || (self != members.end() && !self->second.is_observer) ? "follower" : "observer";
+  return core.is_voter() || (self != members.end() && !self->second.is_observer) ? "follower"
+                                                                                 : "observer";
 }
 
 std::size_t outstanding_of(const Service& service) {
@@ -34,7 +35,8 @@ std::vector<Metric> metrics_of(const Service& service) {
     metrics.push_back({name, static_cast<std::int64_t>(value), help});
   };
 
-  add("max_latency", traffic.latency_max / 1ms, "Milliseconds of the slowest request since the start.");
+  add("max_latency", traffic.latency_max / 1ms,
+      "Milliseconds of the slowest request since the start.");
   add("min_latency", traffic.responded == 0 ? 0 : traffic.latency_min / 1ms,
       "Milliseconds of the fastest request since the start.");
   add("packets_received", traffic.received, "Frames from clients since the start.");
@@ -52,7 +54,8 @@ std::vector<Metric> metrics_of(const Service& service) {
   std::array<std::size_t, 2> synced{};  // The numbers of synced observers and synced voters.
   for (const auto& [key, peer] : leader->peers) {
     const bool responses = service.now() < after(peer.heard, core.config().election_timeout);
-    if (responses && std::holds_alternative<raft::Replicate>(peer.state)) ++synced[core.voters().contains(key) ? 1 : 0];
+    if (responses && std::holds_alternative<raft::Replicate>(peer.state))
+      ++synced[core.voters().contains(key) ? 1 : 0];
   }
 
   add("learners", synced[0] + synced[1], "Followers and observers that keep up.");

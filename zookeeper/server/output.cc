@@ -12,7 +12,8 @@
 namespace faultline::zookeeper {
 namespace {
 
-// The events of a batch up to this size are encoded at once. A create or a delete with a usual path makes such a batch.
+// The events of a batch up to this size are encoded at once. A create or a delete with a usual path
+// makes such a batch.
 constexpr std::size_t small_batch_bytes = 512;
 constexpr std::size_t event_piece_bytes = 64 << 10;
 
@@ -59,7 +60,8 @@ void Connection::respond_to_long_read(const Queued& queued, std::size_t reply_by
   constexpr std::size_t header_bytes = 256;
   codec::Encoder frame(header_bytes + reply_bytes / 2);
   const ResponseHeader header = header_for(queued, reply, zxid);
-  reply.error == ErrorCode::ok ? write_long_frame(frame, maybe_yield, header, reply) : write_frame(frame, header);
+  reply.error == ErrorCode::ok ? write_long_frame(frame, maybe_yield, header, reply)
+                               : write_frame(frame, header);
   for (const Slice& piece : std::move(frame).finish()) output_.splice(piece);
   for (DeferredEvents& events : *after_read_) defer(std::move(events));
   after_read_.reset();
@@ -88,7 +90,8 @@ void Connection::finish_response(const Queued& queued) {
 void Connection::send_events(const std::shared_ptr<const EventBatch>& batch, Indexes lists) {
   if (tasks_.cancelled()) return;
   if (batch->bytes <= small_batch_bytes && !after_read_) {
-    for (const std::uint32_t index : changes_in(batch->lists, lists)) encode_event(output_, batch->changes[index], batch->zxid);
+    for (const std::uint32_t index : changes_in(batch->lists, lists))
+      encode_event(output_, batch->changes[index], batch->zxid);
   } else {
     batch_bytes_ += batch->bytes;
     deferred_bytes_ += sizeof(DeferredEvents) + lists.size() * sizeof lists.front();
@@ -116,7 +119,8 @@ void Connection::defer(DeferredEvents events) {
 /// Unlike requests, events cannot wait for memory, and no event may be dropped.
 void Connection::check_unsent_events() {
   output_grew();
-  if (service_.memory.used() > service_.memory.capacity() && unsent_bytes() - writing_bytes_ > unsent_bytes_max / 16)
+  if (service_.memory.used() > service_.memory.capacity() &&
+      unsent_bytes() - writing_bytes_ > unsent_bytes_max / 16)
     close("the client does not read its watch events");
 }
 
@@ -130,10 +134,13 @@ void Connection::output_grew() {
 Result<> Connection::write_output() {
   const auto has_output = [this] { return output_.size() > 0 || !deferred_.empty(); };
   for (;;) {
-    TRY(writer_news_.wait_until([&] { return (has_output() && !holds_output_) || (has_stopped_reading_ && queue_.empty()); }));
+    TRY(writer_news_.wait_until([&] {
+      return (has_output() && !holds_output_) || (has_stopped_reading_ && queue_.empty());
+    }));
     if (!has_output()) break;
     writing_since_ = service_.now();
-    TRY(deferred_.empty() ? write_pieces(std::exchange(output_, codec::Encoder()).finish()) : write_deferred());
+    TRY(deferred_.empty() ? write_pieces(std::exchange(output_, codec::Encoder()).finish())
+                          : write_deferred());
     writing_since_ = no_deadline;
     output_memory_.correct_to(output_.size() + deferred_bytes_);
     reader_news_.notify_one();
@@ -142,7 +149,8 @@ Result<> Connection::write_output() {
   TRY(stream_->shutdown_write());
   const Time give_up_at = after(service_.now(), service_.config.tick() / 2);
   std::array<std::uint8_t, 1024> ignored{};
-  while (service_.now() < give_up_at && TRY(stream_->read_some(ignored, give_up_at)) > 0) maybe_yield();
+  while (service_.now() < give_up_at && TRY(stream_->read_some(ignored, give_up_at)) > 0)
+    maybe_yield();
   return {};
 }
 
@@ -166,7 +174,8 @@ Result<> Connection::write_deferred() {
   std::size_t count = 0;
   for (const std::uint32_t index : changes_in(batch.lists, events.lists)) {
     encode_event(piece, batch.changes[index], batch.zxid);
-    if (piece.size() >= event_piece_bytes) TRY(write_pieces(std::exchange(piece, codec::Encoder()).finish()));
+    if (piece.size() >= event_piece_bytes)
+      TRY(write_pieces(std::exchange(piece, codec::Encoder()).finish()));
     if (++count % events_between_pauses == 0) maybe_yield();
   }
   TRY(write_pieces(std::move(piece).finish()));

@@ -69,7 +69,9 @@ void PeerPort::close() {
 
 void PeerPort::accept_all() {
   accept_until_cancelled(*listener_, env_.clock, [this](std::unique_ptr<Stream> stream) {
-    if (unproven_ < unproven_max) tasks_.spawn("peer", [this, stream = std::move(stream)] { static_cast<void>(serve(*stream)); });
+    if (unproven_ < unproven_max)
+      tasks_.spawn("peer",
+                   [this, stream = std::move(stream)] { static_cast<void>(serve(*stream)); });
   });
 }
 
@@ -83,7 +85,8 @@ Result<> PeerPort::serve(Stream& stream) {
   Slice first = TRY(frames.next(deadline));
   quorum::Authenticator::Admitted admitted;
   if (quorum::is_hello(first)) {
-    admitted = TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
+    admitted =
+        TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
     frames.set_limit(peer_frame_bytes_max);
     first = TRY(frames.next(after(env_.clock.now(), config_.tick())));
   } else if (!trusts_all) {
@@ -93,15 +96,16 @@ Result<> PeerPort::serve(Stream& stream) {
 
   if (first.size() == sizeof inquiry_mark && load_be<std::int32_t>(first.data()) == inquiry_mark)
     return send_frame(stream, standing(), deadline);
-  if (node_ != nullptr && quorum::is_message_frame(first)) node_->serve(stream, first, [&] { return frames.next(); });
+  if (node_ != nullptr && quorum::is_message_frame(first))
+    node_->serve(stream, first, [&] { return frames.next(); });
   return {};
 }
 
 Standing PeerPort::standing() const {
   if (node_ == nullptr) return before_attach_;
   const bool has_only_founded = identity_.is_founder() && node_->core().term() == raft::Term();
-  return Standing{has_only_founded ? Standing::Phase::founded : Standing::Phase::running, identity_.imported,
-                  identity_.is_founder()};
+  return Standing{has_only_founded ? Standing::Phase::founded : Standing::Phase::running,
+                  identity_.imported, identity_.is_founder()};
 }
 
 Result<Standing> PeerPort::ask(std::int32_t id, const Endpoint& address) {
@@ -129,10 +133,11 @@ std::map<std::int32_t, Standing> PeerPort::ask_participants() {
 Result<> PeerPort::check_for_other_ensemble() {
   for (const auto& [id, response] : ask_participants()) {
     if (!response.is_founder) continue;
-    return Error(Errc::invalid_argument,
-                 fmt::format("server {} has founded another ensemble, without the data of this server. Stop the other servers, "
-                             "empty their data directories, and start this one first",
-                             id));
+    return Error(
+        Errc::invalid_argument,
+        fmt::format("server {} has founded another ensemble, without the data of this server. Stop "
+                    "the other servers, empty their data directories, and start this one first",
+                    id));
   }
   return {};
 }
@@ -142,20 +147,24 @@ Result<Identity> PeerPort::found_or_join() {
   before_attach_ = {.imported = import.zxid};
 
   Time warn_at = after(env_.clock.now(), 2 * config_.tick());
-  Time found_at = no_deadline;  // The time at which to found the ensemble without the silent participants.
+  // The time at which to found the ensemble without the silent participants.
+  Time found_at = no_deadline;
   bool has_heard_of_import = false;
   for (;;) {
     const std::map<std::int32_t, Standing> responses = ask_participants();
     Founding how = decide_founding(config_.members, config_.id, import.zxid, responses);
-    for (const auto& [id, response] : responses) has_heard_of_import = has_heard_of_import || response.imported >= 0;
+    for (const auto& [id, response] : responses)
+      has_heard_of_import = has_heard_of_import || response.imported >= 0;
     const bool may_go_without = how == Founding::found_soon && !has_heard_of_import;
-    found_at = may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
-    if (how == Founding::found_soon) how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
+    found_at =
+        may_go_without ? std::min(found_at, after(env_.clock.now(), config_.tick())) : no_deadline;
+    if (how == Founding::found_soon)
+      how = env_.clock.now() >= found_at ? Founding::found : Founding::wait;
 
     if (how == Founding::refuse_import) {
       return Error(Errc::invalid_argument,
-                   "the ensemble has begun without the data that were imported here. Stop all servers, empty the data "
-                   "directories of the others, and start this one first");
+                   "the ensemble has begun without the data that were imported here. Stop all "
+                   "servers, empty the data directories of the others, and start this one first");
     }
 
     if (how != Founding::wait) {
@@ -163,15 +172,18 @@ Result<Identity> PeerPort::found_or_join() {
       for (const auto& [id, response] : responses) {
         if (response.phase == Standing::Phase::running) import.zxid = response.imported;
       }
-      env_.trace.emit(directory_formatted, {{"as", how == Founding::join ? "a server that joins" : "a first voter"}});
+      env_.trace.emit(directory_formatted,
+                      {{"as", how == Founding::join ? "a server that joins" : "a first voter"}});
       return format_directory(env_, config_, how, import);
     }
 
     if (env_.clock.now() >= warn_at) {
       warn_at = after(env_.clock.now(), 30 * config_.tick());
-      env_.trace.emit(waits_for_servers, {{"answered", responses.size()},
-                                          {"participants", count_participants(config_.members)},
-                                          {"effect", "a new ensemble needs a majority of its servers, and all after an import"}});
+      env_.trace.emit(
+          waits_for_servers,
+          {{"answered", responses.size()},
+           {"participants", count_participants(config_.members)},
+           {"effect", "a new ensemble needs a majority of its servers, and all after an import"}});
     }
     TRY(sleep_until(after(env_.clock.now(), config_.round_interval() / 2)));
   }

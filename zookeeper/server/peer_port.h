@@ -20,14 +20,16 @@ class PeerPort {
   Result<> listen();
 
   /// Asks the other participants until it is clear what to do, and formats the directory. Suspends.
-  /// Errors: invalid_argument: the ensemble has begun without this server's import; as read_import() and format_directory().
+  /// Errors: invalid_argument: the ensemble has begun without this server's import; as
+  /// read_import() and format_directory().
   Result<Identity> found_or_join();
 
-  /// A server that has been an ensemble by itself must not serve beside one that the other participants have founded without it.
-  /// Suspends. Errors: invalid_argument.
+  /// A server that has been an ensemble by itself must not serve beside one that the other
+  /// participants have founded without it. Suspends. Errors: invalid_argument.
   Result<> check_for_other_ensemble();
 
-  /// From now on the quorum's messages go to `node`. Requires: close() is called before `node` is destroyed.
+  /// From now on the quorum's messages go to `node`. Requires: close() is called before `node` is
+  /// destroyed.
   void attach(quorum::Node& node, const Identity& identity);
   /// Ends all connections. Suspends.
   void close();

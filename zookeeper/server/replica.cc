@@ -38,7 +38,8 @@ Result<> Replica::check_snapshot(const Slice& snapshot) const {
 }
 
 Result<> Replica::reset(const raft::Position& last, const Slice& snapshot) {
-  state_ = State::initial();  // Free the old tree first, so that both trees are never in memory together.
+  // Free the old tree first, so that both trees are never in memory together.
+  state_ = State::initial();
   state_ = TRY(decode_snapshot(snapshot));
   applied_term_ = last.term;
   proposer_->forget_all();
@@ -51,8 +52,10 @@ Result<> Replica::apply(const raft::Entry& entry) {
   if (!yielded_at_) yielded_at_ = env_->clock.now();
   const auto* const command = std::get_if<raft::Command>(&entry.body);
   if (command == nullptr) return {};
-  const bool disk_has_moved_on = std::exchange(durable_, core().durable_index()) != core().durable_index();
-  undurable_bytes_ = disk_has_moved_on || durable_ >= entry.at.index ? 0 : undurable_bytes_ + entry.size_bytes();
+  const bool disk_has_moved_on =
+      std::exchange(durable_, core().durable_index()) != core().durable_index();
+  undurable_bytes_ =
+      disk_has_moved_on || durable_ >= entry.at.index ? 0 : undurable_bytes_ + entry.size_bytes();
   if (undurable_bytes_ > undurable_bytes_max)
     return Error(Errc::no_space, "the disk has taken none of the last 256 MiB of the log");
 
@@ -60,7 +63,8 @@ Result<> Replica::apply(const raft::Entry& entry) {
   if (!batch) return Error(Errc::invalid_argument, to_string(batch.error()));
   Result<> outcome;
   for (const Slice& bytes : batch->commands) {
-    if (Result<> applied = apply_command(bytes); !applied) outcome = Error(Errc::invalid_argument, to_string(applied.error()));
+    if (Result<> applied = apply_command(bytes); !applied)
+      outcome = Error(Errc::invalid_argument, to_string(applied.error()));
     share_thread();
   }
   proposer_->applied(*batch);
@@ -70,7 +74,9 @@ Result<> Replica::apply(const raft::Entry& entry) {
 /// All writes wait for this fiber, so it avoids maybe_yield(), which would schedule it after every
 /// connection that has used less time.
 void Replica::share_thread() {
-  if (env_->clock.now() < after(*yielded_at_, applier_turn) && !env_->buggify.fires("zookeeper.apply_yields")) return;
+  if (env_->clock.now() < after(*yielded_at_, applier_turn) &&
+      !env_->buggify.fires("zookeeper.apply_yields"))
+    return;
   static_cast<void>(yield());
   yielded_at_ = env_->clock.now();
 }
@@ -90,7 +96,8 @@ Result<> Replica::apply_command(const Slice& bytes) {
 }
 
 quorum::SnapshotPieces Replica::snapshot() {
-  return [writer = SnapshotWriter(state_)](std::size_t bytes) mutable { return writer.next(bytes); };
+  return
+      [writer = SnapshotWriter(state_)](std::size_t bytes) mutable { return writer.next(bytes); };
 }
 
 }  // namespace faultline::zookeeper

@@ -27,7 +27,8 @@ class Replica final : public quorum::StateMachine {
   /// Whether this server leads, and has applied all that earlier leaders have committed.
   bool is_active_leader() const { return core().leads() && applied_term_ == core().term(); }
 
-  /// The command will be applied, perhaps more than once, unless the process ends or the state is replaced.
+  /// The command will be applied, perhaps more than once, unless the process ends or the state is
+  /// replaced.
   void submit(const Command& command) { proposer_->submit(to_jute(command)); }
   /// Proposes a leader's own decisions, which must not outlive its term. Does nothing if this
   /// server is not the leader.
@@ -36,7 +37,9 @@ class Replica final : public quorum::StateMachine {
   /// From now on `listener` is called after each command. It must not suspend.
   void on_applied(Listener listener) { listeners_.push_back(std::move(listener)); }
   /// From now on `listener` is called when a snapshot has replaced the state. It must not suspend.
-  void on_replaced(std::function<void()> listener) { replacement_listeners_.push_back(std::move(listener)); }
+  void on_replaced(std::function<void()> listener) {
+    replacement_listeners_.push_back(std::move(listener));
+  }
 
  private:
   Result<> check_command(const Slice& command) const override;

@@ -40,7 +40,8 @@ class Parts {
 Result<> run_rounds(Service& service) {
   for (;;) {
     service.check_connections();
-    if (service.replica.is_active_leader()) reconcile_members(service.replica, service.config, service.env.clock);
+    if (service.replica.is_active_leader())
+      reconcile_members(service.replica, service.config, service.env.clock);
     TRY(sleep_until(after(service.now(), service.config.round_interval())));
   }
 }
@@ -52,12 +53,14 @@ Result<> run_watch_sweeps(Service& service) {
   }
 }
 
-/// The leader proposes to delete the containers and TTL znodes that are due. The tree checks each of them again.
+/// The leader proposes to delete the containers and TTL znodes that are due. The tree checks each
+/// of them again.
 Result<> run_reaper(Service& service) {
   const State& state = service.replica.state();
   for (std::string last_seen;;) {
     const bool begins_pass = last_seen.empty();
-    const Duration pause = std::chrono::milliseconds(begins_pass ? service.config.container_check_interval_ms : 1);
+    const Duration pause =
+        std::chrono::milliseconds(begins_pass ? service.config.container_check_interval_ms : 1);
     TRY(sleep_until(after(service.now(), pause)));
     const std::int64_t now_ms = to_unix_ms(service.env.clock.wall_now());
     const DataTree::Paths& paths = state.tree.containers_and_ttl_znodes();
@@ -73,8 +76,10 @@ Result<> run_reaper(Service& service) {
   }
 }
 
-Result<> announce_when_ready(Service& service, const Endpoint& address, const ServerObserver& observer) {
-  while (!service.sessions.lease() || service.replica.node().applied() < service.replica.core().commit_index())
+Result<> announce_when_ready(Service& service, const Endpoint& address,
+                             const ServerObserver& observer) {
+  while (!service.sessions.lease() ||
+         service.replica.node().applied() < service.replica.core().commit_index())
     TRY(sleep_until(after(service.now(), service.config.round_interval() / 20)));
   observer.on_ready(address);
   return sleep_until(no_deadline);
@@ -83,11 +88,14 @@ Result<> announce_when_ready(Service& service, const Endpoint& address, const Se
 /// Checks that the settings match the data directory.
 Result<> check_fit(const ServerConfig& config, const raft::Core& core) {
   if (core.self().node.value() != config.id) {
-    return Error(Errc::invalid_argument, fmt::format("the data directory belongs to server {}, but this is server {}",
-                                                     core.self().node.value(), config.id));
+    return Error(Errc::invalid_argument,
+                 fmt::format("the data directory belongs to server {}, but this is server {}",
+                             core.self().node.value(), config.id));
   }
   if (config.members.empty() && (core.voters().size() != 1 || !core.is_voter()))
-    return Error(Errc::invalid_argument, "the data directory belongs to a member of an ensemble; start it with its zoo.cfg");
+    return Error(
+        Errc::invalid_argument,
+        "the data directory belongs to a member of an ensemble; start it with its zoo.cfg");
   return {};
 }
 
@@ -103,10 +111,13 @@ struct ClientPort {
   const tls::Context* tls;  // A plaintext port has nullptr.
 };
 
-Result<std::vector<ClientPort>> open_client_ports(Env& env, const ServerConfig& config, const tls::Context* tls) {
+Result<std::vector<ClientPort>> open_client_ports(Env& env, const ServerConfig& config,
+                                                  const tls::Context* tls) {
   std::vector<ClientPort> ports;
-  if (config.client_port >= 0) ports.push_back({TRY(env.network.listen(config.client_address())), nullptr});
-  if (tls != nullptr) ports.push_back({TRY(env.network.listen(config.secure_client_address())), tls});
+  if (config.client_port >= 0)
+    ports.push_back({TRY(env.network.listen(config.client_address())), nullptr});
+  if (tls != nullptr)
+    ports.push_back({TRY(env.network.listen(config.secure_client_address())), tls});
   return ports;
 }
 
@@ -119,14 +130,16 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   PeerPort peers(env, config);
   TRY(peers.listen());
   std::unique_ptr<tls::Context> tls;
-  if (config.secure_client_port >= 0) tls = TRY(tls::Context::open(env, tls::Role::server, config.tls_settings()));
+  if (config.secure_client_port >= 0)
+    tls = TRY(tls::Context::open(env, tls::Role::server, config.tls_settings()));
   // Report a port that is already in use before waiting for the other servers.
   TRY(open_client_ports(env, config, tls.get()));
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());
   TRY(replica.open(env, node_config(config, identity.key)));
   TRY(check_fit(config, replica.core()));
-  if (identity.has_founded_alone() && replica.core().voters().size() == 1) TRY(peers.check_for_other_ensemble());
+  if (identity.has_founded_alone() && replica.core().voters().size() == 1)
+    TRY(peers.check_for_other_ensemble());
   reserve.node_started();
   const std::vector<ClientPort> ports = TRY(open_client_ports(env, config, tls.get()));
 
@@ -147,11 +160,15 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   parts.start("rounds", [&] { return run_rounds(service); });
   parts.start("watch sweeps", [&] { return run_watch_sweeps(service); });
   parts.start("reaper", [&] { return run_reaper(service); });
-  parts.start("ready", [&] { return announce_when_ready(service, ports.front().listener->local(), observer); });
+  parts.start("ready", [&] {
+    return announce_when_ready(service, ports.front().listener->local(), observer);
+  });
   if (reserve.is_kept()) parts.start("disk reserve", [&] { return reserve.run(); });
   if (observer.read_key) {
-    parts.start("key of peers", [&] { return peers.authenticator().follow_key(observer.read_key); });
-    parts.start("key of the quorum", [&] { return replica.node().authenticator().follow_key(observer.read_key); });
+    parts.start("key of peers",
+                [&] { return peers.authenticator().follow_key(observer.read_key); });
+    parts.start("key of the quorum",
+                [&] { return replica.node().authenticator().follow_key(observer.read_key); });
   }
   if (tls) parts.start("certificates", [&] { return run_certificate_reloads(service, *tls); });
   for (const ClientPort& port : ports) {
@@ -167,12 +184,14 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
 
 }  // namespace
 
-Result<> run_server(Env& env, const ServerConfig& config, Event& stop, const ServerObserver& observer) {
+Result<> run_server(Env& env, const ServerConfig& config, Event& stop,
+                    const ServerObserver& observer) {
   const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
   DiskBudget budget;
   DiskReserve reserve(env, config.disk_reserve_bytes, disk_timeout);
   ReservingDisk disk(env.disk, reserve);
-  Env reserving{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+  Env reserving{env.clock, env.network, disk,        env.random,
+                env.tasks, env.trace,   env.buggify, env.secrets};
   TRY(reserve.open(budget, stop));
   Parts parts(env.tasks);
   parts.start("stop", [&] { return stop.wait(); });

@@ -21,9 +21,11 @@ struct ServerObserver {
   quorum::ReadKey read_key = {};
 };
 
-/// Suspends until `stop` is set, or the server cannot go on. Requires: config.complete() has succeeded.
-/// Errors: locked (the data directory); address_in_use; invalid_argument (the directory does not fit the settings); corrupt; as
-/// the disk; cancelled.
-Result<> run_server(Env& env, const ServerConfig& config, Event& stop, const ServerObserver& observer = {});
+/// Suspends until `stop` is set, or the server cannot go on. Requires: config.complete() has
+/// succeeded.
+/// Errors: locked (the data directory); address_in_use; invalid_argument (the directory does not
+/// fit the settings); corrupt; as the disk; cancelled.
+Result<> run_server(Env& env, const ServerConfig& config, Event& stop,
+                    const ServerObserver& observer = {});
 
 }  // namespace faultline::zookeeper

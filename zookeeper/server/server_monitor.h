@@ -12,7 +12,8 @@ namespace faultline::zookeeper {
 class ServerMonitor {
  public:
   /// Both arguments must outlive the monitor.
-  ServerMonitor(Env& env, const ServerConfig& config) : env_(env), config_(config), quorum_(env), endpoint_(env) {}
+  ServerMonitor(Env& env, const ServerConfig& config)
+      : env_(env), config_(config), quorum_(env), endpoint_(env) {}
 
   /// Binds the port, if one is set. Errors: as Network::listen.
   Result<> listen();

@@ -17,7 +17,8 @@ constexpr TracePoint clients_admitted{"zookeeper.clients_admitted", TraceLevel::
 
 }  // namespace
 
-Service::Service(Env& environment, const ServerConfig& settings, Replica& own_replica, const DiskBudget& disk)
+Service::Service(Env& environment, const ServerConfig& settings, Replica& own_replica,
+                 const DiskBudget& disk)
     : env(environment),
       config(settings),
       replica(own_replica),
@@ -26,7 +27,8 @@ Service::Service(Env& environment, const ServerConfig& settings, Replica& own_re
       memory(config.traffic_bytes_max),
       disk_(disk),
       last_ticket_(env.random.stream("tickets").next()) {
-  replica.on_applied([this](const Command& command, const Outcome& outcome) { applied(command, outcome); });
+  replica.on_applied(
+      [this](const Command& command, const Outcome& outcome) { applied(command, outcome); });
   replica.on_replaced([this] {
     for (const auto& [id, connection] : connections_)
       connection->close("a snapshot has replaced the tree, and watches have missed it");
@@ -49,8 +51,11 @@ bool Service::sends_clients_away() const {
 bool Service::admits_growth() {
   const bool is_full = is_tree_full();
   if (is_full && !tree_is_full_) {
-    env.trace.emit(tree_full, {{"maxTreeBytes", config.tree_bytes_max},
-                               {"effect", "create, setData and setACL fail with QuotaExceeded until znodes are deleted"}});
+    env.trace.emit(
+        tree_full,
+        {{"maxTreeBytes", config.tree_bytes_max},
+         {"effect",
+          "create, setData and setACL fail with QuotaExceeded until znodes are deleted"}});
   }
   tree_is_full_ = is_full;
   return !is_full && !is_disk_full();
@@ -60,17 +65,22 @@ bool Service::admits_growth() {
 
 void Service::serve(Listener& listener, const tls::Context* tls) {
   TaskGroup tasks(env.tasks);
-  accept_until_cancelled(listener, env.clock, [&](std::unique_ptr<Stream> stream) { accept(std::move(stream), tls, tasks); });
+  accept_until_cancelled(listener, env.clock, [&](std::unique_ptr<Stream> stream) {
+    accept(std::move(stream), tls, tasks);
+  });
 }
 
 void Service::accept(std::unique_ptr<Stream> stream, const tls::Context* tls, TaskGroup& tasks) {
-  const auto is_reached = [](std::int64_t count, std::int64_t limit) { return limit > 0 && count >= limit; };
+  const auto is_reached = [](std::int64_t count, std::int64_t limit) {
+    return limit > 0 && count >= limit;
+  };
   const auto of_address = count_by_address_.find(stream->peer().host);
-  const bool address_is_full =
-      of_address != count_by_address_.end() && is_reached(of_address->second, config.connections_per_address_max);
+  const bool address_is_full = of_address != count_by_address_.end() &&
+                               is_reached(of_address->second, config.connections_per_address_max);
   if (address_is_full || is_reached(std::ssize(connections_), config.connections_max))
     return env.trace.emit(too_many_connections,
-                          {{"peer", stream->peer().host}, {"limit", address_is_full ? "maxClientCnxns" : "maxCnxns"}});
+                          {{"peer", stream->peer().host},
+                           {"limit", address_is_full ? "maxClientCnxns" : "maxCnxns"}});
   tasks.spawn("zookeeper client", [this, tls, stream = std::move(stream)]() mutable {
     tls::TlsStream* const secure = tls != nullptr ? tls->accept(stream) : nullptr;
     Connection(*this, ++last_id_, std::move(stream)).run(secure);
@@ -98,7 +108,8 @@ void Service::add(std::uint64_t id, Connection& connection) {
 void Service::remove(std::uint64_t id, std::uint64_t ticket) {
   const Connection& connection = *connections_.at(id);
   if (connection_of(connection.session()) == &connection) owners_.erase(connection.session());
-  if (--count_by_address_.at(connection.peer().host) == 0) count_by_address_.erase(connection.peer().host);
+  if (--count_by_address_.at(connection.peer().host) == 0)
+    count_by_address_.erase(connection.peer().host);
   tickets_.erase(ticket);
   watches.remove_all(id);
   connections_.erase(id);
@@ -110,7 +121,8 @@ std::uint64_t Service::issue_ticket(std::uint64_t id) {
 }
 
 void Service::bind(SessionId session, std::uint64_t id) {
-  if (Connection* const earlier = connection_of(session)) earlier->close("the session has moved to another connection");
+  if (Connection* const earlier = connection_of(session))
+    earlier->close("the session has moved to another connection");
   owners_[session] = id;
 }
 
@@ -135,7 +147,8 @@ std::string Service::sample_password() {
 // --- outcomes ---
 
 void Service::applied(const Command& command, const Outcome& outcome) {
-  if (const auto ticket = tickets_.extract(command.ticket)) return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
+  if (const auto ticket = tickets_.extract(command.ticket))
+    return connections_.at(ticket.mapped())->take_ticket_outcome(outcome);
   // Watch events are sent before any response that shows their change, including the response to
   // the writer.
   fire_watches(outcome.changes);
@@ -155,10 +168,13 @@ void Service::fire_watches(const std::vector<Change>& changes) {
   if (firing.receivers.empty()) return;
 
   const auto batch = std::make_shared<EventBatch>();
-  *batch = {
-      .zxid = replica.state().zxid, .changes = changes, .lists = std::move(firing.lists), .memory = MemoryCharge(event_memory)};
+  *batch = {.zxid = replica.state().zxid,
+            .changes = changes,
+            .lists = std::move(firing.lists),
+            .memory = MemoryCharge(event_memory)};
   for (const Change& change : changes) batch->bytes += sizeof change + change.path.size();
-  for (const Indexes& list : batch->lists) batch->bytes += sizeof(Indexes) + list.size() * sizeof(std::uint32_t);
+  for (const Indexes& list : batch->lists)
+    batch->bytes += sizeof(Indexes) + list.size() * sizeof(std::uint32_t);
   batch->memory.correct_to(batch->bytes);
   for (Firing::Receiver& receiver : firing.receivers)
     connections_.at(receiver.watcher)->send_events(batch, std::move(receiver.lists));

@@ -16,26 +16,29 @@
 
 namespace faultline::zookeeper {
 
-inline constexpr std::string_view why_clients_are_sent_away = "the disk is full, and other servers have space";
+inline constexpr std::string_view why_clients_are_sent_away =
+    "the disk is full, and other servers have space";
 
 class Service {
  public:
   /// All arguments must outlive the service.
-  Service(Env& environment, const ServerConfig& settings, Replica& own_replica, const DiskBudget& disk);
+  Service(Env& environment, const ServerConfig& settings, Replica& own_replica,
+          const DiskBudget& disk);
 
   Env& env;
   const ServerConfig& config;
   Replica& replica;
   SessionTracker sessions;
   WatchTable watches;
-  MemoryPool memory;  // The memory for requests and responses.
+  MemoryPool memory;                   // The memory for requests and responses.
   MemoryAccount event_memory{memory};  // The memory of all EventBatches.
   Traffic traffic;
   Duration queued_cost{};  // The total cost of the waiting requests of all connections.
-  Mutex costly_writes;  // A costly write holds this lock until the write is applied.
+  Mutex costly_writes;     // A costly write holds this lock until the write is applied.
   Time next_costly_write_at{};
 
-  /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for plain text.
+  /// Serves clients until it is cancelled, and then ends their connections. `tls` is nullptr for
+  /// plain text.
   void serve(Listener& listener, const tls::Context* tls);
   /// Call this function in each round.
   void check_connections();
@@ -58,7 +61,8 @@ class Service {
 
   void add(std::uint64_t id, Connection& connection);
   void remove(std::uint64_t id, std::uint64_t ticket);
-  /// Returns: a number that no other command of any server has. The connection is told the first outcome of that command.
+  /// Returns: a number that no other command of any server has. The connection is told the first
+  /// outcome of that command.
   std::uint64_t issue_ticket(std::uint64_t id);
   /// From now on, connection `id` receives the outcomes of the session's writes.
   void bind(SessionId session, std::uint64_t id);

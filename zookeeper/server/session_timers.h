@@ -1,7 +1,8 @@
 // SessionTimers: tracks how long each session has been silent, as seen by the leader. Pure.
 //
-// The timers are not replicated. A new leader starts them at zero, and so grants each session its whole timeout. They count only
-// the time in which the leader runs: after a pause of its process, the signs of life may still be waiting in its sockets.
+// The timers are not replicated. A new leader starts them at zero, and so grants each session its
+// whole timeout. They count only the time in which the leader runs: after a pause of its process,
+// the signs of life may still be waiting in its sockets.
 #pragma once
 
 #include <functional>
@@ -43,7 +44,9 @@ class SessionTimers {
   }
 
  private:
-  Duration running_time(Time now) const { return running_time_ + std::min(now - last_check_, gap_max_); }
+  Duration running_time(Time now) const {
+    return running_time_ + std::min(now - last_check_, gap_max_);
+  }
 
   Duration gap_max_;
   Time last_check_;

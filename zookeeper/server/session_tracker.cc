@@ -11,25 +11,34 @@ constexpr TracePoint session_expires{"zookeeper.session_expires", TraceLevel::no
 
 }  // namespace
 
-SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& replica, const DiskBudget& disk)
-    : env_(env), config_(config), replica_(replica), disk_(disk), started_at_(env.clock.now()), last_report_at_(started_at_) {
+SessionTracker::SessionTracker(Env& env, const ServerConfig& config, Replica& replica,
+                               const DiskBudget& disk)
+    : env_(env),
+      config_(config),
+      replica_(replica),
+      disk_(disk),
+      started_at_(env.clock.now()),
+      last_report_at_(started_at_) {
   replica.node().on_note([this](const raft::ReplicaKey& from, const Slice& bytes) {
     if (const Result<Note> note = from_jute<Note>(bytes)) take(from, *note);
   });
   replica.on_applied([this](const Command&, const Outcome& outcome) {
     if (outcome.session == 0 || !timers_) return;
-    outcome.ends_session ? timers_->forget(outcome.session) : timers_->heard(outcome.session, env_.clock.now());
+    outcome.ends_session ? timers_->forget(outcome.session)
+                         : timers_->heard(outcome.session, env_.clock.now());
   });
 }
 
 std::optional<Time> SessionTracker::lease() const {
-  const bool is_the_quorum = replica_.core().leads() && replica_.core().voters().size() == 1 && replica_.core().is_voter();
+  const bool is_the_quorum =
+      replica_.core().leads() && replica_.core().voters().size() == 1 && replica_.core().is_voter();
   return is_the_quorum ? env_.clock.now() : lease_;
 }
 
 bool SessionTracker::may_have_space(std::int32_t server) const {
   if (!lease_) return true;
-  return std::ranges::count(live_servers_, server) > 0 && std::ranges::count(full_servers_, server) == 0;
+  return std::ranges::count(live_servers_, server) > 0 &&
+         std::ranges::count(full_servers_, server) == 0;
 }
 
 Result<> SessionTracker::run_reports() {
@@ -94,11 +103,14 @@ Result<> SessionTracker::run_expiry() {
 void SessionTracker::confirm_and_expire() {
   const raft::Term term = timers_term_;
   const auto reports = std::exchange(unconfirmed_, {});
-  const bool still_leads = replica_.node().read_index(after(env_.clock.now(), config_.tick())).has_value();
+  const bool still_leads =
+      replica_.node().read_index(after(env_.clock.now(), config_.tick())).has_value();
   if (!still_leads || timers() == nullptr || timers_term_ != term) return;
 
   Note confirmation{.is_confirmation = true};
-  std::erase_if(reported_at_, [&](const auto& server) { return env_.clock.now() > after(server.second, config_.tick()); });
+  std::erase_if(reported_at_, [&](const auto& server) {
+    return env_.clock.now() > after(server.second, config_.tick());
+  });
   for (const auto& [server, at] : reported_at_) {
     confirmation.live_servers.push_back(server);
     if (reported_full_[server]) confirmation.full_servers.push_back(server);
@@ -117,13 +129,15 @@ void SessionTracker::expire() {
   std::size_t bytes = 0;
   const auto fits = [&](SessionId id) {
     const std::size_t more = bytes_per_session + replica_.state().tree.ephemeral_bytes_of(id);
-    if (bytes > 0 && bytes + more > static_cast<std::size_t>(config_.ephemeral_bytes_max)) return false;
+    if (bytes > 0 && bytes + more > static_cast<std::size_t>(config_.ephemeral_bytes_max))
+      return false;
     bytes += more;
     return true;
   };
 
   std::vector<Command> expiries;
-  for (const SessionId id : timers_->take_expired(replica_.state().sessions, env_.clock.now(), fits)) {
+  for (const SessionId id :
+       timers_->take_expired(replica_.state().sessions, env_.clock.now(), fits)) {
     const Session& session = replica_.state().sessions.at(id);
     reachable(probes::session_expiring);
     env_.trace.emit(session_expires, {{"session", hex(id)}, {"timeout_ms", session.timeout_ms}});

@@ -1,11 +1,13 @@
 // SessionTracker keeps active sessions alive and expires silent sessions.
 //
-// In each round every server reports to the leader which of its sessions were active. The leader checks with a majority that it
-// still leads. Then it confirms the reports, and proposes the end of the sessions that were silent for their timeouts.
+// In each round every server reports to the leader which of its sessions were active. The leader
+// checks with a majority that it still leads. Then it confirms the reports, and proposes the end of
+// the sessions that were silent for their timeouts.
 //
-// A confirmation is the server's lease: the quorum knows all that its clients did before that report. A server whose lease is
-// older than a third of a session's timeout closes that connection, while the client still has time to find another server. A
-// shorter gap, such as an election, goes unnoticed. Decision: docs/internals/decisions/0028-zookeeper.md.
+// A confirmation is the server's lease: the quorum knows all that its clients did before that
+// report. A server whose lease is older than a third of a session's timeout closes that connection,
+// while the client still has time to find another server. A shorter gap, such as an election, goes
+// unnoticed. Decision: docs/internals/decisions/0028-zookeeper.md.
 //
 // A report also says whether its server's disk is full, and a confirmation names all such servers.
 #pragma once
@@ -40,7 +42,8 @@ class SessionTracker {
   std::optional<Time> lease() const;
   /// Returns the servers that the leader has recently heard from, including the leader.
   const std::vector<std::int32_t>& live_servers() const { return live_servers_; }
-  /// Whether that server lives and has not reported a full disk. Before the first confirmation, every server may have space.
+  /// Whether that server lives and has not reported a full disk. Before the first confirmation,
+  /// every server may have space.
   bool may_have_space(std::int32_t server) const;
 
  private:
@@ -53,7 +56,8 @@ class SessionTracker {
     std::vector<std::int32_t> full_servers{};
 
     static bool fields(auto& io, auto& self) {
-      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers)) return false;
+      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers))
+        return false;
       if constexpr (std::remove_reference_t<decltype(io)>::reads) {
         if (io.remaining() == 0) return true;
       }

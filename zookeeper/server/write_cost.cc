@@ -18,13 +18,15 @@ Duration times(std::size_t count, Duration each) { return static_cast<std::int64
 
 }  // namespace
 
-WriteCost cost_of(const Request& request, std::size_t frame_bytes, const Identities& identities, std::size_t session_bytes) {
+WriteCost cost_of(const Request& request, std::size_t frame_bytes, const Identities& identities,
+                  std::size_t session_bytes) {
   WriteCost cost{.time = times(frame_bytes, per_frame_byte) + times(identities.size(), per_id)};
   const auto add = [&](const Operation& operation) {
     cost.time += per_operation + times(operation.acl.size(), per_id);
     cost.acl_bytes += expansion_bytes(operation.acl, identities);
     if (is_create(operation.code) && is_ephemeral(operation.mode))
-      cost.ephemeral_bytes += ephemeral_bytes(operation.path) + (is_sequential(operation.mode) ? sequence_digits : 0);
+      cost.ephemeral_bytes +=
+          ephemeral_bytes(operation.path) + (is_sequential(operation.mode) ? sequence_digits : 0);
   };
   add(request.operation);
   for (const Operation& operation : request.multi) add(operation);

@@ -30,6 +30,7 @@ struct WriteCost {
 };
 
 /// `session_bytes` is the size of the ephemeral znodes that a close would delete.
-WriteCost cost_of(const Request& request, std::size_t frame_bytes, const Identities& identities, std::size_t session_bytes);
+WriteCost cost_of(const Request& request, std::size_t frame_bytes, const Identities& identities,
+                  std::size_t session_bytes);
 
 }  // namespace faultline::zookeeper

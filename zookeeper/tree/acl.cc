@@ -29,7 +29,9 @@ bool id_before(const Id* a, const Id* b) {
   return order != 0 ? order < 0 : a->scheme < b->scheme;
 }
 
-std::string user_in(std::string_view digest) { return std::string(digest.substr(0, digest.find(':'))); }
+std::string user_in(std::string_view digest) {
+  return std::string(digest.substr(0, digest.find(':')));
+}
 
 }  // namespace
 
@@ -84,7 +86,8 @@ void AccessCheck::index_identities() {
   hosts_.clear();
   for (const Id& identity : identities_) {
     sorted_.push_back(&identity);
-    const std::optional<Subnet> host = identity.scheme == "ip" ? parse_subnet(identity.id) : std::nullopt;
+    const std::optional<Subnet> host =
+        identity.scheme == "ip" ? parse_subnet(identity.id) : std::nullopt;
     if (host) hosts_.push_back(*host);
   }
   std::ranges::sort(sorted_, id_before);
@@ -101,7 +104,8 @@ std::int32_t AccessCheck::granted_to_ids(const StoredAcl& acl) const {
   }
 
   for (const Id* const identity : sorted_) {
-    const auto grant = std::ranges::lower_bound(acl.of_ids_, identity, id_before, &StoredAcl::IdGrant::id);
+    const auto grant =
+        std::ranges::lower_bound(acl.of_ids_, identity, id_before, &StoredAcl::IdGrant::id);
     if (grant != acl.of_ids_.end() && *grant->id == *identity) granted |= grant->permissions;
   }
   return granted;
@@ -136,10 +140,12 @@ std::optional<Acl> resolve_acl(const Acl& asked, const Identities& identities) {
 }
 
 std::size_t expansion_bytes(const Acl& asked, const Identities& identities) {
-  const auto count = std::ranges::count_if(asked, [](const AclEntry& entry) { return entry.id.scheme == "auth"; });
+  const auto count =
+      std::ranges::count_if(asked, [](const AclEntry& entry) { return entry.id.scheme == "auth"; });
   if (count == 0) return 0;
   std::size_t of_one = 0;
-  for (const Id& identity : identities) of_one += is_proven(identity) ? sizeof(AclEntry) + identity.id.size() : 0;
+  for (const Id& identity : identities)
+    of_one += is_proven(identity) ? sizeof(AclEntry) + identity.id.size() : 0;
   return static_cast<std::size_t>(count) * of_one;
 }
 

@@ -1,14 +1,16 @@
-// Access control. Each znode has its own list, and inherits none. A connection has identities: its address, and what it has
-// proven.
+// Access control. Each znode has its own list, and inherits none. A connection has identities: its
+// address, and what it has proven.
 //
 //   world:anyone              every client
 //   ip:ADDRESS[/BITS]         clients from there
-//   digest:USER:HASH          clients that have sent USER:PASSWORD; HASH is base64(sha1("USER:PASSWORD"))
+//   digest:USER:HASH          clients that have sent USER:PASSWORD; HASH is
+//                             base64(sha1("USER:PASSWORD"))
 //   x509:SUBJECT              clients whose certificate has this subject, in the form of RFC 2253
-//   auth:                     only in a request: stands for the digest and x509 identities of its sender
+//   auth:                     only in a request: stands for the digest and x509 identities of its
+//                             sender
 //
-// A client chooses both the length of a list and the number of its identities. So both are sorted and parsed once, and a check
-// only searches the longer one for the members of the shorter one.
+// A client chooses both the length of a list and the number of its identities. So both are sorted
+// and parsed once, and a check only searches the longer one for the members of the shorter one.
 #pragma once
 
 #include <optional>
@@ -77,7 +79,8 @@ class AccessCheck {
   std::int32_t granted_to_ids(const StoredAcl& acl) const;
 
   const Identities& identities_;
-  std::vector<const Id*> sorted_;  // The sorted identities, which are built when an ACL first needs them.
+  /// The sorted identities, which are built when an ACL first needs them.
+  std::vector<const Id*> sorted_;
   std::vector<Subnet> hosts_;
   bool is_super_ = false;
 };

@@ -27,15 +27,17 @@ struct Command {
   };
 
   Kind kind = Kind::barrier;
-  std::uint64_t ticket = 0;  // The server uses the ticket to find the connection that waits for this command.
+  /// The server uses the ticket to find the connection that waits for this command.
+  std::uint64_t ticket = 0;
   SessionId session = 0;
   std::int64_t epoch = 0;
   std::int64_t sequence = 0;  // The request's number within its epoch, starting at 1.
-  std::int64_t time_ms = 0;  // The milliseconds since 1970, on the clock of the server that created the command.
+  /// The milliseconds since 1970, on the clock of the server that created the command.
+  std::int64_t time_ms = 0;
   std::int32_t timeout_ms = 0;
   std::string password{};
   Identities identities{};
-  Slice request{};  // The request's bytes, as the client sent them.
+  Slice request{};     // The request's bytes, as the client sent them.
   std::string text{};  // Either the path to reap or the members to configure.
 
   static bool fields(auto& io, auto& self) {
@@ -44,7 +46,9 @@ struct Command {
       case Kind::open: return io(self.ticket, self.timeout_ms, self.password);
       case Kind::resume: return io(self.ticket, self.session, self.epoch, self.timeout_ms);
       case Kind::barrier: return io(self.ticket);
-      case Kind::request: return io(self.session, self.epoch, self.sequence, self.time_ms, self.identities, self.request);
+      case Kind::request:
+        return io(self.session, self.epoch, self.sequence, self.time_ms, self.identities,
+                  self.request);
       case Kind::expire: return io(self.session, self.epoch);
       case Kind::reap:
       case Kind::configure: return io(self.time_ms, self.text);

@@ -15,7 +15,8 @@ namespace {
 constexpr std::size_t znode_overhead_bytes = 256;
 
 std::int64_t bytes_of(std::string_view path, const Znode& node) {
-  return static_cast<std::int64_t>(znode_overhead_bytes + path.size() + (node.data ? node.data->size() : 0) + node.acl->bytes());
+  return static_cast<std::int64_t>(znode_overhead_bytes + path.size() +
+                                   (node.data ? node.data->size() : 0) + node.acl->bytes());
 }
 
 }  // namespace
@@ -38,9 +39,8 @@ Stat Znode::stat() const {
 bool Znode::is_due(std::int64_t now_ms) const {
   if (child_count > 0) return false;
   if (is_container) return children_created != 0;
-  return ttl_ms > 0 &&
-         mtime<now_ms&& static_cast<std::uint64_t>(now_ms) - static_cast<std::uint64_t>(mtime)> static_cast<std::uint64_t>(
-             ttl_ms);
+  return ttl_ms > 0 && mtime<now_ms&& static_cast<std::uint64_t>(now_ms) -
+                             static_cast<std::uint64_t>(mtime)> static_cast<std::uint64_t>(ttl_ms);
 }
 
 DataTree::KeyView DataTree::key_of(std::string_view path) {
@@ -54,7 +54,9 @@ const Znode* DataTree::find(std::string_view path) const {
 
 std::vector<std::string> DataTree::children_of(std::string_view path) const {
   std::vector<std::string> names;
-  PathsView(*this, no_pause).for_each_child(path, [&](std::string_view name) { names.emplace_back(name); });
+  PathsView(*this, no_pause).for_each_child(path, [&](std::string_view name) {
+    names.emplace_back(name);
+  });
   return names;
 }
 
@@ -82,7 +84,8 @@ std::optional<Znode> DataTree::exchange(std::string_view path, std::optional<Zno
   if (walk_) keep_old_value(key, exists ? &position->second : nullptr);
   if (exists != node.has_value()) add_to_journal(key, exists);
   if (!exists) {
-    if (node) index(*nodes_.emplace_hint(position, Key{key.depth, std::string(path)}, *std::move(node)));
+    if (node)
+      index(*nodes_.emplace_hint(position, Key{key.depth, std::string(path)}, *std::move(node)));
     return std::nullopt;
   }
   unindex(*position);
@@ -128,18 +131,21 @@ void DataTree::begin_walk() { walk_ = Walk{}; }
 void DataTree::keep_old_value(KeyView key, const Znode* node) {
   if (!Order()(walk_->visited, key) || walk_->old_values.contains(key)) return;
   reachable(probes::changed_during_snapshot);
-  walk_->old_values.emplace(Key{key.depth, std::string(key.path)}, node != nullptr ? std::optional(*node) : std::nullopt);
+  walk_->old_values.emplace(Key{key.depth, std::string(key.path)},
+                            node != nullptr ? std::optional(*node) : std::nullopt);
 }
 
 void DataTree::forget_old_value(std::string_view path) {
-  if (walk_) std::erase_if(walk_->old_values, [&](const auto& old) { return old.first.path == path; });
+  if (walk_)
+    std::erase_if(walk_->old_values, [&](const auto& old) { return old.first.path == path; });
 }
 
 bool DataTree::walk_on(const Visitor& visit) {
   while (walk_) {
     const auto next = nodes_.upper_bound(walk_->visited);
     const auto old = walk_->old_values.begin();
-    if (old != walk_->old_values.end() && (next == nodes_.end() || !Order()(next->first, old->first))) {
+    if (old != walk_->old_values.end() &&
+        (next == nodes_.end() || !Order()(next->first, old->first))) {
       const auto taken = walk_->old_values.extract(old);
       walk_->visited = taken.key();
       if (!taken.mapped()) continue;

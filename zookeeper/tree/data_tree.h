@@ -1,11 +1,13 @@
-// DataTree: the znodes. It stores them and keeps its indexes; transaction.h has the rules by which they change.
+// DataTree: the znodes. It stores them and keeps its indexes; transaction.h has the rules by which
+// they change.
 //
 // All znodes are in one map, ordered by depth and then by path. So the children of a znode are
 // neighbours, and a parent comes before its children. Unlike a hash table, the map never pauses to
 // rehash.
 //
-// A walk reads the tree as it was when the walk began, while the tree goes on changing: a znode that changes before the walk has
-// reached it leaves a copy of its old value. That is how a snapshot of a large tree is taken without a pause.
+// A walk reads the tree as it was when the walk began, while the tree goes on changing: a znode
+// that changes before the walk has reached it leaves a copy of its old value. That is how a
+// snapshot of a large tree is taken without a pause.
 #pragma once
 
 #include <cstdint>
@@ -25,13 +27,14 @@ namespace faultline::zookeeper {
 
 struct Znode {
   Data data{};
-  std::shared_ptr<const StoredAcl> acl{};  // The ACL is shared, because most znodes have the same ACL as their parent.
+  /// The ACL is shared, because most znodes have the same ACL as their parent.
+  std::shared_ptr<const StoredAcl> acl{};
   Zxid czxid = 0;
   Zxid mzxid = 0;
   Zxid pzxid = 0;
   std::int64_t ctime = 0;
   std::int64_t mtime = 0;
-  SessionId owner = 0;  // The session that owns an ephemeral znode.
+  SessionId owner = 0;      // The session that owns an ephemeral znode.
   std::int64_t ttl_ms = 0;  // 0 means that the znode has no TTL.
   std::int32_t version = 0;
   std::int32_t aversion = 0;
@@ -101,7 +104,9 @@ class DataTree {
   };
   struct Order {
     using is_transparent = void;
-    bool operator()(KeyView a, KeyView b) const { return a.depth != b.depth ? a.depth < b.depth : a.path < b.path; }
+    bool operator()(KeyView a, KeyView b) const {
+      return a.depth != b.depth ? a.depth < b.depth : a.path < b.path;
+    }
   };
   using Nodes = std::map<Key, Znode, Order>;
   struct Walk {
@@ -141,7 +146,8 @@ class DataTree {
   std::int64_t bytes_ = 0;
   std::map<SessionId, std::size_t> ephemeral_bytes_;
   std::optional<Walk> walk_;
-  mutable std::weak_ptr<Journal> journal_;  // The views own the journal, because they may outlive a tree that a snapshot replaces.
+  /// The views own the journal, because they may outlive a tree that a snapshot replaces.
+  mutable std::weak_ptr<Journal> journal_;
 };
 
 }  // namespace faultline::zookeeper

@@ -49,7 +49,9 @@ struct PartOfMulti {
 
 Error unreadable(const std::string& what) { return {Errc::corrupt, what}; }
 
-std::int64_t adler32_of(Bytes bytes) { return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size())); }
+std::int64_t adler32_of(Bytes bytes) {
+  return static_cast<std::int64_t>(adler32_z(1, bytes.data(), bytes.size()));
+}
 
 /// Apache ZooKeeper encodes the kind of a znode in the owner field.
 void set_kind(Znode& node, std::int64_t owner) {
@@ -75,7 +77,8 @@ bool is_cut_off(Bytes rest) {
 }
 
 bool follows(Zxid zxid, Zxid last) {
-  const bool begins_epoch = zxid >> epoch_shift > last >> epoch_shift && static_cast<std::uint32_t>(zxid) <= 1;
+  const bool begins_epoch =
+      zxid >> epoch_shift > last >> epoch_shift && static_cast<std::uint32_t>(zxid) <= 1;
   return zxid - 1 == last || begins_epoch;
 }
 
@@ -88,30 +91,36 @@ struct Importer::Header {
   std::int64_t time_ms = 0;
   OpCode code = OpCode::error;
 
-  static bool fields(auto& io, auto& self) { return io(self.session, self.xid, self.zxid, self.time_ms, self.code); }
+  static bool fields(auto& io, auto& self) {
+    return io(self.session, self.xid, self.zxid, self.time_ms, self.code);
+  }
 };
 
 Importer::Importer() {
-  State::initial().tree.for_each([&](const std::string& path, const Znode& node) { nodes_[path] = node; });
+  State::initial().tree.for_each(
+      [&](const std::string& path, const Znode& node) { nodes_[path] = node; });
 }
 
 Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
   JuteReader reader(file);
   FileHeader header;
-  if (!reader(header) || header.magic != snapshot_magic) return unreadable("it is no uncompressed snapshot of ZooKeeper");
+  if (!reader(header) || header.magic != snapshot_magic)
+    return unreadable("it is no uncompressed snapshot of ZooKeeper");
   std::vector<SessionRecord> sessions;
   std::vector<AclRecord> acl_records;
   if (!reader(sessions, acl_records)) return unreadable("it is cut off");
-  std::map<std::int64_t, std::shared_ptr<const StoredAcl>> acls{{key_of_open_acl, std::make_shared<const StoredAcl>(open_acl())}};
-  for (const AclRecord& record : acl_records) acls[record.key] = std::make_shared<const StoredAcl>(record.acl);
+  std::map<std::int64_t, std::shared_ptr<const StoredAcl>> acls{
+      {key_of_open_acl, std::make_shared<const StoredAcl>(open_acl())}};
+  for (const AclRecord& record : acl_records)
+    acls[record.key] = std::make_shared<const StoredAcl>(record.acl);
 
   Importer loaded;
   for (std::string path; reader(path) && path != root_path;) {
     Znode node;
     std::int64_t acl_key = 0;
     std::int64_t owner = 0;
-    if (!reader(node.data, acl_key, node.czxid, node.mzxid, node.ctime, node.mtime, node.version, node.children_created,
-                node.aversion, owner, node.pzxid))
+    if (!reader(node.data, acl_key, node.czxid, node.mzxid, node.ctime, node.mtime, node.version,
+                node.children_created, node.aversion, owner, node.pzxid))
       break;
     // An ACL that is newer than the snapshot's ACL table is missing from that table. The
     // transaction log has the ACL.
@@ -122,8 +131,10 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
   }
   const Bytes summed = file.bytes().first(file.size() - reader.remaining());
   std::int64_t checksum = 0;
-  if (!reader(checksum) || checksum != adler32_of(summed)) return unreadable("it is cut off, or its checksum is wrong");
-  for (const SessionRecord& session : sessions) loaded.timeouts_ms_[session.id] = session.timeout_ms;
+  if (!reader(checksum) || checksum != adler32_of(summed))
+    return unreadable("it is cut off, or its checksum is wrong");
+  for (const SessionRecord& session : sessions)
+    loaded.timeouts_ms_[session.id] = session.timeout_ms;
   loaded.zxid_ = zxid;
   *this = std::move(loaded);
   return {};
@@ -132,7 +143,8 @@ Result<> Importer::load_snapshot(const Slice& file, Zxid zxid) {
 Result<> Importer::replay_log(const Slice& file) {
   JuteReader reader(file);
   FileHeader header;
-  if (!reader(header) || header.magic == 0) return {};  // The server ended while it was creating the file.
+  // The server ended while it was creating the file.
+  if (!reader(header) || header.magic == 0) return {};
   if (header.magic != log_magic) return unreadable("it is no transaction log of ZooKeeper");
 
   for (;;) {
@@ -150,8 +162,10 @@ Result<> Importer::replay_log(const Slice& file) {
 
     // The file is filled with zeros in advance. Only zeros may follow a partly written record.
     const auto is_zero = [](std::uint8_t byte) { return byte == 0; };
-    if (is_read && end == 0 && std::ranges::all_of(file.bytes().last(reader.remaining()), is_zero)) return {};
-    return unreadable(fmt::format("the record at byte {}, after zxid {}, is damaged", at, hex(zxid_)));
+    if (is_read && end == 0 && std::ranges::all_of(file.bytes().last(reader.remaining()), is_zero))
+      return {};
+    return unreadable(
+        fmt::format("the record at byte {}, after zxid {}, is damaged", at, hex(zxid_)));
   }
 }
 
@@ -161,8 +175,10 @@ Result<> Importer::replay_record(const Slice& record) {
   if (!reader(header)) return unreadable("a transaction has no header");
   if (header.zxid <= zxid_) return {};
   if (!follows(header.zxid, zxid_))
-    return unreadable(fmt::format("the transactions between zxid {} and {} are missing", hex(zxid_), hex(header.zxid)));
-  if (!replay(reader, header)) return unreadable(fmt::format("transaction {} cannot be read", hex(header.zxid)));
+    return unreadable(fmt::format("the transactions between zxid {} and {} are missing", hex(zxid_),
+                                  hex(header.zxid)));
+  if (!replay(reader, header))
+    return unreadable(fmt::format("transaction {} cannot be read", hex(header.zxid)));
   zxid_ = header.zxid;
   ++replayed_;
   return {};
@@ -174,10 +190,14 @@ bool Importer::replay(JuteReader& reader, const Header& header) {
   switch (header.code) {
     case OpCode::create_session: return reader(timeouts_ms_[header.session]);
     case OpCode::close: {
-      std::vector<std::string> paths;  // Since 3.6 the record lists the deleted paths. The snapshot may already lack these znodes, while their parents still have an old pzxid.
+      // Since 3.6 the record lists the deleted paths. The snapshot may already lack these znodes,
+      // while their parents still have an old pzxid.
+      std::vector<std::string> paths;
       if (reader.remaining() > 0 && !reader(paths)) paths.clear();
-      for (auto [it, end] = ephemerals_.equal_range(header.session); it != end; it = ephemerals_.erase(it)) {
-        if (find(it->second) != nullptr && find(it->second)->owner == header.session) paths.push_back(it->second);
+      for (auto [it, end] = ephemerals_.equal_range(header.session); it != end;
+           it = ephemerals_.erase(it)) {
+        if (find(it->second) != nullptr && find(it->second)->owner == header.session)
+          paths.push_back(it->second);
       }
       for (const std::string& ephemeral : paths) erase(ephemeral, header.zxid);
       timeouts_ms_.erase(header.session);
@@ -223,7 +243,11 @@ bool Importer::replay_multi(JuteReader& reader, const Header& header) {
 }
 
 bool Importer::replay_create(JuteReader& reader, const Header& header) {
-  Znode node{.czxid = header.zxid, .mzxid = header.zxid, .pzxid = header.zxid, .ctime = header.time_ms, .mtime = header.time_ms};
+  Znode node{.czxid = header.zxid,
+             .mzxid = header.zxid,
+             .pzxid = header.zxid,
+             .ctime = header.time_ms,
+             .mtime = header.time_ms};
   node.is_container = header.code == OpCode::create_container;
   const bool has_ttl = header.code == OpCode::create_ttl;
 
@@ -242,8 +266,9 @@ bool Importer::replay_create(JuteReader& reader, const Header& header) {
   parent->children_created = std::max(parent->children_created, children_created);
   parent->pzxid = std::max(parent->pzxid, header.zxid);
 
-  node.acl =
-      parent->acl != nullptr && parent->acl->entries() == acl ? parent->acl : std::make_shared<const StoredAcl>(std::move(acl));
+  node.acl = parent->acl != nullptr && parent->acl->entries() == acl
+                 ? parent->acl
+                 : std::make_shared<const StoredAcl>(std::move(acl));
   node.owner = is_ephemeral ? header.session : 0;
   if (is_ephemeral) ephemerals_.emplace(header.session, path);
   // If the snapshot already has a newer version of the znode, the later transactions restore that
@@ -271,7 +296,8 @@ Result<State> Importer::finish(const std::string& password) && {
   nodes_[std::string(config_path)] = empty_config;
   for (auto& [path, node] : nodes_) node.child_count = 0;
   for (const auto& [path, node] : nodes_) {
-    if (!is_valid_path(path) || find(parent_of(path)) == nullptr) return unreadable("the znode " + path + " has no parent");
+    if (!is_valid_path(path) || find(parent_of(path)) == nullptr)
+      return unreadable("the znode " + path + " has no parent");
     if (node.acl == nullptr) return unreadable("the znode " + path + " has no ACL");
     if (path != root_path) ++find(parent_of(path))->child_count;
     // If the session of an ephemeral znode is unknown, create the session, so that its expiry
@@ -279,7 +305,8 @@ Result<State> Importer::finish(const std::string& password) && {
     if (node.owner != 0) timeouts_ms_.try_emplace(node.owner, 1);
   }
   for (auto& [path, node] : nodes_) state.tree.exchange(path, std::move(node));
-  for (const auto& [id, timeout_ms] : timeouts_ms_) state.sessions[id] = {.password = password, .timeout_ms = timeout_ms};
+  for (const auto& [id, timeout_ms] : timeouts_ms_)
+    state.sessions[id] = {.password = password, .timeout_ms = timeout_ms};
   state.zxid = zxid_;
   return decode_snapshot(encode_snapshot(state));
 }

@@ -1,7 +1,9 @@
-// Reads the files of Apache ZooKeeper 3.4 to 3.9 into a State: one snapshot, and then the transaction logs in their order.
+// Reads the files of Apache ZooKeeper 3.4 to 3.9 into a State: one snapshot, and then the
+// transaction logs in their order.
 //
-// Such a snapshot is fuzzy: it holds everything up to the zxid in its name, and some of what came while it was written. The logs
-// are replayed from that zxid on, and each transaction sets values instead of changing them, so it may be applied twice.
+// Such a snapshot is fuzzy: it holds everything up to the zxid in its name, and some of what came
+// while it was written. The logs are replayed from that zxid on, and each transaction sets values
+// instead of changing them, so it may be applied twice.
 // Format: docs/internals/formats/zookeeper.md.
 #pragma once
 
@@ -21,14 +23,16 @@ class Importer {
   /// `zxid` comes from the file's name. Errors: corrupt (the importer is then unchanged).
   Result<> load_snapshot(const Slice& file, Zxid zxid);
 
-  /// Applies the transactions after zxid(). A record that is cut off at the end is left out, as ZooKeeper leaves it out.
+  /// Applies the transactions after zxid(). A record that is cut off at the end is left out, as
+  /// ZooKeeper leaves it out.
   /// Errors: corrupt: a record is damaged, or transactions are missing.
   Result<> replay_log(const Slice& file);
 
   Zxid zxid() const { return zxid_; }
   std::int64_t transactions_replayed() const { return replayed_; }
 
-  /// The sessions get `password`, which no client knows, so they expire. The ensemble's configuration is left out.
+  /// The sessions get `password`, which no client knows, so they expire. The ensemble's
+  /// configuration is left out.
   /// Errors: corrupt (the files do not form a tree).
   Result<State> finish(const std::string& password) &&;
 

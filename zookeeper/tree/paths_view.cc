@@ -17,12 +17,14 @@ PathsView::~PathsView() {
   if (journal_->views.empty()) return;
 
   auto& by_age = journal_->by_age;
-  for (; !by_age.empty() && by_age.front()->first.second < *journal_->views.begin(); by_age.pop_front())
+  for (; !by_age.empty() && by_age.front()->first.second < *journal_->views.begin();
+       by_age.pop_front())
     journal_->existed_before.erase(by_age.front());
 }
 
 void PathsView::for_each_child(std::string_view path, const Visitor& visit) {
-  for_each_below(path, DataTree::key_of(path).depth + 1, [&](std::string_view child) { visit(last_name_in(child)); });
+  for_each_below(path, DataTree::key_of(path).depth + 1,
+                 [&](std::string_view child) { visit(last_name_in(child)); });
 }
 
 std::size_t PathsView::count_descendants(std::string_view path) {

@@ -41,9 +41,10 @@ class PathsView {
 
   const DataTree& tree_;
   const ReadPause pause_;
-  std::shared_ptr<Journal> journal_;  // All views share the journal. The pointer is null before the first pause.
+  /// All views share the journal. The pointer is null before the first pause.
+  std::shared_ptr<Journal> journal_;
   std::uint64_t first_change_ = 0;  // The first change that this view does not show.
-  std::size_t visited_bytes_ = 0;  // The number of bytes visited since the last pause.
+  std::size_t visited_bytes_ = 0;   // The number of bytes visited since the last pause.
 };
 
 }  // namespace faultline::zookeeper

@@ -11,19 +11,23 @@ namespace {
 constexpr std::int8_t snapshot_version = 1;
 
 bool znode_fields(auto& io, auto& node) {
-  return io(node.data, node.czxid, node.mzxid, node.pzxid, node.ctime, node.mtime, node.owner, node.ttl_ms, node.version,
-            node.aversion, node.children_created, node.child_count, node.is_container);
+  return io(node.data, node.czxid, node.mzxid, node.pzxid, node.ctime, node.mtime, node.owner,
+            node.ttl_ms, node.version, node.aversion, node.children_created, node.child_count,
+            node.is_container);
 }
 
 Slice encode_end(const State& state) {
   codec::Encoder encoder;
   JuteWriter writer(encoder);
-  writer(std::string(), snapshot_version, state.zxid, static_cast<std::int32_t>(state.sessions.size()));
+  writer(std::string(), snapshot_version, state.zxid,
+         static_cast<std::int32_t>(state.sessions.size()));
   for (const auto& [id, session] : state.sessions) writer(id, session);
   return joined(std::move(encoder));
 }
 
-Error damaged(const std::string& what) { return {Errc::corrupt, "a snapshot of the tree: " + what}; }
+Error damaged(const std::string& what) {
+  return {Errc::corrupt, "a snapshot of the tree: " + what};
+}
 
 Result<> read_znodes(JuteReader& reader, DataTree& tree) {
   std::shared_ptr<const StoredAcl> last_acl = std::make_shared<const StoredAcl>(Acl());
@@ -47,7 +51,8 @@ Result<> check_shape(const DataTree& tree) {
     if (node == nullptr || node->owner != 0 || node->is_container || node->ttl_ms != 0)
       return damaged(std::string(path) + " is missing, or not persistent");
   }
-  std::map<std::string_view, std::int64_t> uncounted;  // For each parent, the difference between its stored child count and the children found.
+  // For each parent, the difference between its stored child count and the children found.
+  std::map<std::string_view, std::int64_t> uncounted;
   bool has_ephemeral_parent = false;
   tree.for_each([&](const std::string& path, const Znode& node) {
     if (node.child_count != 0) uncounted[path] -= node.child_count;
@@ -55,14 +60,17 @@ Result<> check_shape(const DataTree& tree) {
     has_ephemeral_parent = has_ephemeral_parent || (node.owner != 0 && node.child_count != 0);
   });
   for (const auto& [path, count] : uncounted) {
-    if (count != 0) return damaged(std::string(path) + " is missing, or does not count its children");
+    if (count != 0)
+      return damaged(std::string(path) + " is missing, or does not count its children");
   }
   return has_ephemeral_parent ? damaged("an ephemeral znode has children") : Result<>();
 }
 
 }  // namespace
 
-SnapshotWriter::SnapshotWriter(State& state) : state_(&state), end_(encode_end(state)) { state.tree.begin_walk(); }
+SnapshotWriter::SnapshotWriter(State& state) : state_(&state), end_(encode_end(state)) {
+  state.tree.begin_walk();
+}
 
 Slice SnapshotWriter::next(std::size_t bytes) {
   if (end_.empty()) return {};
@@ -77,8 +85,10 @@ Slice SnapshotWriter::next(std::size_t bytes) {
   if (encoder.size() > 0) return joined(std::move(encoder));
   if (bug(bugs::zookeeper_3144)) {
     const Slice later = encode_end(*state_);
-    constexpr std::size_t up_to_the_sessions = sizeof(std::int32_t) + sizeof snapshot_version + sizeof(Zxid);
-    end_ = concatenate(std::array{end_.part(0, up_to_the_sessions), later.from(up_to_the_sessions)});
+    constexpr std::size_t up_to_the_sessions =
+        sizeof(std::int32_t) + sizeof snapshot_version + sizeof(Zxid);
+    end_ =
+        concatenate(std::array{end_.part(0, up_to_the_sessions), later.from(up_to_the_sessions)});
   }
   return std::exchange(end_, {});
 }
@@ -103,11 +113,14 @@ Result<State> decode_snapshot(const Slice& snapshot) {
   if (!reader(version, state.zxid, count)) return damaged(to_string(reader.error()));
   if (version != snapshot_version) return damaged("it is of a newer version of Faultline");
   constexpr std::int64_t counter_max = std::int64_t{1} << 62;
-  const auto can_count_on = [&](std::int64_t counter) { return counter >= 0 && counter < counter_max; };
+  const auto can_count_on = [&](std::int64_t counter) {
+    return counter >= 0 && counter < counter_max;
+  };
   for (SessionId id = 0; count > 0; --count) {
     if (!reader(id) || !reader(state.sessions[id])) return damaged(to_string(reader.error()));
     const Session& session = state.sessions[id];
-    if (id == 0 || !can_count_on(session.epoch) || !can_count_on(session.sequence)) return damaged("a session is not valid");
+    if (id == 0 || !can_count_on(session.epoch) || !can_count_on(session.sequence))
+      return damaged("a session is not valid");
   }
   if (reader.remaining() != 0 || !can_count_on(state.zxid)) return damaged("its end is not valid");
   return state;

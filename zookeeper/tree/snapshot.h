@@ -1,4 +1,5 @@
-// Snapshots of the State. Two equal states give the same bytes. Format: docs/internals/formats/zookeeper.md.
+// Snapshots of the State. Two equal states give the same bytes. Format:
+// docs/internals/formats/zookeeper.md.
 #pragma once
 
 #include "zookeeper/tree/state.h"
@@ -24,7 +25,8 @@ class SnapshotWriter {
 /// Encodes the whole snapshot at once.
 Slice encode_snapshot(State& state);
 
-/// Checks everything that apply() relies on: each znode has its parent, which counts it, and the system's znodes are there.
+/// Checks everything that apply() relies on: each znode has its parent, which counts it, and the
+/// system's znodes are there.
 /// Errors: corrupt.
 Result<State> decode_snapshot(const Slice& snapshot);
 

@@ -28,7 +28,9 @@ Outcome open_session(State& state, const Command& command) {
 Outcome resume_session(State& state, const Command& command) {
   const auto found = state.sessions.find(command.session);
   if (found == state.sessions.end() || found->second.epoch != command.epoch) return ignored();
-  found->second = {.password = found->second.password, .timeout_ms = command.timeout_ms, .epoch = command.epoch + 1};
+  found->second = {.password = found->second.password,
+                   .timeout_ms = command.timeout_ms,
+                   .epoch = command.epoch + 1};
   return {.session = command.session};
 }
 
@@ -36,27 +38,35 @@ Outcome end_session(State& state, const Command& command) {
   Transaction transaction = begin_transaction(state, command);
   transaction.erase_ephemerals();
   state.sessions.erase(command.session);
-  return {
-      .session = command.session, .ends_session = true, .reply = {.code = OpCode::close}, .changes = transaction.take_changes()};
+  return {.session = command.session,
+          .ends_session = true,
+          .reply = {.code = OpCode::close},
+          .changes = transaction.take_changes()};
 }
 
 Outcome expire_session(State& state, const Command& command) {
   const Session* const session = state.session(command.session);
-  return session == nullptr || session->epoch != command.epoch ? ignored() : end_session(state, command);
+  return session == nullptr || session->epoch != command.epoch ? ignored()
+                                                               : end_session(state, command);
 }
 
 void set_members(State& state, Transaction& transaction, const Members& members) {
   transaction.set(config_path, Slice::copy_of(to_string(Configuration{members, state.zxid})));
 }
 
-Reply reconfigure(State& state, Transaction& transaction, const Reconfig& change, const Identities& identities) {
-  const auto failure = [](ErrorCode error) { return Reply{.code = OpCode::reconfig, .error = error}; };
+Reply reconfigure(State& state, Transaction& transaction, const Reconfig& change,
+                  const Identities& identities) {
+  const auto failure = [](ErrorCode error) {
+    return Reply{.code = OpCode::reconfig, .error = error};
+  };
   const Configuration present = state.configuration();
   if (present.members.empty()) return failure(ErrorCode::unimplemented);
-  if (change.from_version != -1 && change.from_version != present.version) return failure(ErrorCode::bad_version);
+  if (change.from_version != -1 && change.from_version != present.version)
+    return failure(ErrorCode::bad_version);
   const Result<Members> members = reconfigured(present.members, change);
   if (!members) return failure(ErrorCode::bad_arguments);
-  if (!AccessCheck(identities).permits(*state.tree.find(config_path)->acl, permission::write)) return failure(ErrorCode::no_auth);
+  if (!AccessCheck(identities).permits(*state.tree.find(config_path)->acl, permission::write))
+    return failure(ErrorCode::no_auth);
   set_members(state, transaction, *members);
   const Znode& config = *state.tree.find(config_path);
   return {.code = OpCode::reconfig, .data = config.data, .stat = config.stat()};
@@ -73,7 +83,8 @@ bool takes_turn(State& state, const Command& command) {
   }
   Session& session = found->second;
   if (command.sequence != session.sequence + 1) {
-    reachable(command.sequence <= session.sequence ? probes::write_repeated : probes::write_too_early);
+    reachable(command.sequence <= session.sequence ? probes::write_repeated
+                                                   : probes::write_too_early);
     return false;
   }
   session.sequence = command.sequence;
@@ -82,7 +93,8 @@ bool takes_turn(State& state, const Command& command) {
 
 Result<Outcome> apply_request(State& state, const Command& command) {
   const Result<Request> request = from_jute<Request>(command.request);
-  if (!request || !is_logged(request->code())) return Error(Errc::invalid_argument, "a logged request that is no write");
+  if (!request || !is_logged(request->code()))
+    return Error(Errc::invalid_argument, "a logged request that is no write");
   if (!takes_turn(state, command)) return ignored();
   if (request->code() == OpCode::close) return end_session(state, command);
   Outcome outcome{.session = command.session};
@@ -93,7 +105,9 @@ Result<Outcome> apply_request(State& state, const Command& command) {
   Transaction transaction = begin_transaction(state, command);
   switch (request->code()) {
     case OpCode::multi: outcome.reply = transaction.multi(request->multi); break;
-    case OpCode::reconfig: outcome.reply = reconfigure(state, transaction, request->reconfig, command.identities); break;
+    case OpCode::reconfig:
+      outcome.reply = reconfigure(state, transaction, request->reconfig, command.identities);
+      break;
     default: outcome.reply = transaction.write(request->operation);
   }
   outcome.changes = transaction.take_changes();
@@ -120,7 +134,8 @@ Result<Outcome> configure(State& state, const Command& command) {
 
 State State::initial() {
   const auto open = std::make_shared<const StoredAcl>(open_acl());
-  const auto readable = std::make_shared<const StoredAcl>(Acl{{permission::read, {"world", "anyone"}}});
+  const auto readable =
+      std::make_shared<const StoredAcl>(Acl{{permission::read, {"world", "anyone"}}});
   State state;
   state.tree.exchange(root_path, Znode{.data = Slice(), .acl = open, .child_count = 1});
   state.tree.exchange(system_path, Znode{.data = Slice(), .acl = open, .child_count = 2});
@@ -148,7 +163,8 @@ const Session* State::session(SessionId id) const {
 }
 
 Configuration State::configuration() const {
-  const Result<Configuration> parsed = parse_configuration(as_text(tree.find(config_path)->data.value_or(Slice())));
+  const Result<Configuration> parsed =
+      parse_configuration(as_text(tree.find(config_path)->data.value_or(Slice())));
   return parsed ? *parsed : Configuration();
 }
 

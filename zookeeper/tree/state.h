@@ -1,9 +1,10 @@
-// State: the tree and the sessions. It is a pure state machine, and apply() makes every decision. No server checks a write
-// against its own copy first, so two replicas that have applied the same commands are equal.
+// State: the tree and the sessions. It is a pure state machine, and apply() makes every decision.
+// No server checks a write against its own copy first, so two replicas that have applied the same
+// commands are equal.
 //
-// The log may hold a request twice or too early (quorum/node/proposer.h), or after its client has moved to another server. Each
-// connection of a session therefore has an epoch, and numbers its requests. Only the next number of the present epoch takes
-// effect.
+// The log may hold a request twice or too early (quorum/node/proposer.h), or after its client has
+// moved to another server. Each connection of a session therefore has an epoch, and numbers its
+// requests. Only the next number of the present epoch takes effect.
 #pragma once
 
 #include <cstdint>
@@ -20,11 +21,13 @@ namespace faultline::zookeeper {
 struct Session {
   std::string password{};
   std::int32_t timeout_ms = 0;
-  std::int64_t epoch = 0;  // The number of times that the session was resumed.
+  std::int64_t epoch = 0;     // The number of times that the session was resumed.
   std::int64_t sequence = 0;  // The number of the last request of this epoch that took effect.
 
   bool operator==(const Session&) const = default;
-  static bool fields(auto& io, auto& self) { return io(self.password, self.timeout_ms, self.epoch, self.sequence); }
+  static bool fields(auto& io, auto& self) {
+    return io(self.password, self.timeout_ms, self.epoch, self.sequence);
+  }
 };
 
 /// The result of applying a command.

@@ -12,15 +12,21 @@ namespace {
 constexpr std::int64_t ttl_ms_max = (std::int64_t{1} << 40) - 1;
 
 /// Counters wrap around, as Java's do.
-std::int32_t incremented(std::int32_t counter) { return static_cast<std::int32_t>(static_cast<std::uint32_t>(counter) + 1); }
+std::int32_t incremented(std::int32_t counter) {
+  return static_cast<std::int32_t>(static_cast<std::uint32_t>(counter) + 1);
+}
 
 /// Copies a request's data, because a reference would make the znode keep the whole batch in
 /// memory.
-Data own_copy(const Data& data) { return data ? Data(Slice::copy_of(data->bytes())) : std::nullopt; }
+Data own_copy(const Data& data) {
+  return data ? Data(Slice::copy_of(data->bytes())) : std::nullopt;
+}
 
 bool is_valid_mode(const Operation& create) {
-  if (create.mode < CreateMode::persistent || create.mode > CreateMode::ttl_sequential) return false;
-  return has_ttl(create.mode) ? create.ttl_ms > 0 && create.ttl_ms <= ttl_ms_max : create.ttl_ms < 0;
+  if (create.mode < CreateMode::persistent || create.mode > CreateMode::ttl_sequential)
+    return false;
+  return has_ttl(create.mode) ? create.ttl_ms > 0 && create.ttl_ms <= ttl_ms_max
+                              : create.ttl_ms < 0;
 }
 
 bool has_parent_path(std::string_view path) {
@@ -36,7 +42,8 @@ Reply Transaction::write(const Operation& operation) {
     case OpCode::set_data: reply.error = set_data(operation, reply); break;
     case OpCode::set_acl: reply.error = set_acl(operation, reply); break;
     case OpCode::check: reply.error = check(operation, permission::read, &Znode::version); break;
-    default: reply.error = is_create(operation.code) ? create(operation, reply) : ErrorCode::bad_arguments;
+    default:
+      reply.error = is_create(operation.code) ? create(operation, reply) : ErrorCode::bad_arguments;
   }
   return reply;
 }
@@ -51,23 +58,28 @@ Reply Transaction::multi(const std::vector<Operation>& operations) {
 
   for (const Operation& operation : operations) {
     Reply& part = reply.multi.emplace_back(write(operation));
-    if (part.code == OpCode::create_container || part.code == OpCode::create_ttl) part.code = OpCode::create2;
+    if (part.code == OpCode::create_container || part.code == OpCode::create_ttl)
+      part.code = OpCode::create2;
     if (checked_acl_entries_ > checked_acl_entries_max) part.error = ErrorCode::quota_exceeded;
     if (part.error == ErrorCode::ok) continue;
 
     undo();
     for (Reply& earlier : reply.multi) earlier = {.code = OpCode::error, .error = earlier.error};
-    reply.multi.resize(operations.size(), {.code = OpCode::error, .error = ErrorCode::runtime_inconsistency});
+    reply.multi.resize(operations.size(),
+                       {.code = OpCode::error, .error = ErrorCode::runtime_inconsistency});
     return reply;
   }
 
-  // Known bug: a snapshot that is being written gets the last operation of the multi, and not the others.
-  if (bug(bugs::zookeeper_3127) && operations.size() > 1) tree_.forget_old_value(operations.back().path);
+  // Known bug: a snapshot that is being written gets the last operation of the multi, and not the
+  // others.
+  if (bug(bugs::zookeeper_3127) && operations.size() > 1)
+    tree_.forget_old_value(operations.back().path);
   return reply;
 }
 
 ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
-  if (!is_valid_mode(operation) || !has_parent_path(operation.path)) return ErrorCode::bad_arguments;
+  if (!is_valid_mode(operation) || !has_parent_path(operation.path))
+    return ErrorCode::bad_arguments;
   std::optional<Acl> acl = resolve(operation.acl);
   if (!acl) return ErrorCode::invalid_acl;
   const std::string_view parent_path = parent_of(operation.path);
@@ -79,11 +91,14 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
   if (!is_valid_path(reply.path)) return ErrorCode::bad_arguments;
   if (tree_.find(reply.path) != nullptr) return ErrorCode::node_exists;
   if (found->owner != 0) return ErrorCode::no_children_for_ephemerals;
-  if (parent_path == quota_path) return ErrorCode::unimplemented;  // Refuse quotas, because this server would never enforce them.
+  // Refuse quotas, because this server would never enforce them.
+  if (parent_path == quota_path) return ErrorCode::unimplemented;
 
   Znode parent = *found;
   Znode node{.data = own_copy(operation.data),
-             .acl = *acl == parent.acl->entries() ? parent.acl : std::make_shared<const StoredAcl>(*std::move(acl)),
+             .acl = *acl == parent.acl->entries()
+                        ? parent.acl
+                        : std::make_shared<const StoredAcl>(*std::move(acl)),
              .czxid = zxid_,
              .mzxid = zxid_,
              .pzxid = zxid_,
@@ -93,7 +108,8 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
              .ttl_ms = has_ttl(operation.mode) ? operation.ttl_ms : 0,
              .is_container = operation.mode == CreateMode::container};
   parent.children_created = incremented(parent.children_created);
-  if (bug(bugs::zetcd_b9d30b0) && !is_sequential(operation.mode)) parent.children_created = found->children_created;
+  if (bug(bugs::zetcd_b9d30b0) && !is_sequential(operation.mode))
+    parent.children_created = found->children_created;
   ++parent.child_count;
   parent.pzxid = zxid_;
   reply.stat = node.stat();
@@ -106,22 +122,27 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
 
 ErrorCode Transaction::remove(const Operation& operation) {
   const std::string& path = operation.path;
-  const bool is_system = path == root_path || path == system_path || path == config_path || path == quota_path;
+  const bool is_system =
+      path == root_path || path == system_path || path == config_path || path == quota_path;
   if (!has_parent_path(path) || is_system) return ErrorCode::bad_arguments;
   const Znode* const parent = tree_.find(parent_of(path));
   if (parent == nullptr) return ErrorCode::no_node;
   if (!is_permitted(*parent, permission::remove)) return ErrorCode::no_auth;
   const Znode* const node = tree_.find(path);
   if (node == nullptr) return ErrorCode::no_node;
-  if (operation.version != any_version && operation.version != node->version) return ErrorCode::bad_version;
+  if (operation.version != any_version && operation.version != node->version)
+    return ErrorCode::bad_version;
   if (node->child_count > 0) return ErrorCode::not_empty;
   erase(path);
   return ErrorCode::ok;
 }
 
 ErrorCode Transaction::set_data(const Operation& operation, Reply& reply) {
-  if (const ErrorCode error = check(operation, permission::write, &Znode::version); error != ErrorCode::ok) return error;
-  if (operation.path == config_path) return ErrorCode::bad_arguments;  // This znode lists the voters, so only reconfig may change it.
+  if (const ErrorCode error = check(operation, permission::write, &Znode::version);
+      error != ErrorCode::ok)
+    return error;
+  // This znode lists the voters, so only reconfig may change it.
+  if (operation.path == config_path) return ErrorCode::bad_arguments;
   set(operation.path, operation.data);
   reply.stat = tree_.find(operation.path)->stat();
   return ErrorCode::ok;
@@ -131,7 +152,9 @@ ErrorCode Transaction::set_acl(const Operation& operation, Reply& reply) {
   if (!is_valid_path(operation.path)) return ErrorCode::bad_arguments;
   std::optional<Acl> acl = resolve(operation.acl);
   if (!acl) return ErrorCode::invalid_acl;
-  if (const ErrorCode error = check(operation, permission::admin, &Znode::aversion); error != ErrorCode::ok) return error;
+  if (const ErrorCode error = check(operation, permission::admin, &Znode::aversion);
+      error != ErrorCode::ok)
+    return error;
   Znode node = *tree_.find(operation.path);
   node.acl = std::make_shared<const StoredAcl>(*std::move(acl));
   node.aversion = incremented(node.aversion);
@@ -140,12 +163,15 @@ ErrorCode Transaction::set_acl(const Operation& operation, Reply& reply) {
   return ErrorCode::ok;
 }
 
-ErrorCode Transaction::check(const Operation& operation, std::int32_t permissions, std::int32_t Znode::* version) {
+ErrorCode Transaction::check(const Operation& operation, std::int32_t permissions,
+                             std::int32_t Znode::* version) {
   if (!is_valid_path(operation.path)) return ErrorCode::bad_arguments;
   const Znode* const node = tree_.find(operation.path);
   if (node == nullptr) return ErrorCode::no_node;
   if (!is_permitted(*node, permissions)) return ErrorCode::no_auth;
-  return operation.version == any_version || operation.version == node->*version ? ErrorCode::ok : ErrorCode::bad_version;
+  return operation.version == any_version || operation.version == node->*version
+             ? ErrorCode::ok
+             : ErrorCode::bad_version;
 }
 
 void Transaction::set(std::string_view path, const Data& data) {
@@ -155,7 +181,8 @@ void Transaction::set(std::string_view path, const Data& data) {
   node.mzxid = zxid_;
   node.mtime = time_ms_;
   changes_.push_back({EventType::data_changed, std::string(path), node.acl});
-  if (bug(bugs::clickhouse_28190)) changes_.push_back({EventType::children_changed, std::string(parent_of(path)), node.acl});
+  if (bug(bugs::clickhouse_28190))
+    changes_.push_back({EventType::children_changed, std::string(parent_of(path)), node.acl});
   put(path, std::move(node));
 }
 
@@ -176,7 +203,8 @@ void Transaction::erase_ephemerals() {
     const std::string path(*tree_.ephemerals_of(session_).begin());
     const Zxid pzxid_before = tree_.find(parent_of(path))->pzxid;
     erase(path);
-    // Known bug: a client that restores its child watch on the parent learns nothing of the deletion.
+    // Known bug: a client that restores its child watch on the parent learns nothing of the
+    // deletion.
     if (bug(bugs::zookeeper_3145)) {
       Znode parent = *tree_.find(parent_of(path));
       parent.pzxid = pzxid_before;
@@ -189,7 +217,8 @@ void Transaction::erase_ephemerals() {
 /// millions of entries.
 std::optional<Acl> Transaction::resolve(const Acl& asked) {
   acl_expansion_bytes_ += expansion_bytes(asked, identities_);
-  return acl_expansion_bytes_ <= acl_expansion_bytes_max ? resolve_acl(asked, identities_) : std::nullopt;
+  return acl_expansion_bytes_ <= acl_expansion_bytes_max ? resolve_acl(asked, identities_)
+                                                         : std::nullopt;
 }
 
 bool Transaction::is_permitted(const Znode& node, std::int32_t permissions) {

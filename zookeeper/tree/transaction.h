@@ -17,15 +17,22 @@ namespace faultline::zookeeper {
 struct Change {
   EventType type = EventType::created;
   std::string path;
-  std::shared_ptr<const StoredAcl> acl;  // The ACL of the znode. The znode itself may have been deleted.
+  /// The ACL of the znode. The znode itself may have been deleted.
+  std::shared_ptr<const StoredAcl> acl;
 };
 
 class Transaction {
  public:
   /// `time_ms` is the time since 1970. `session` and `identities` belong to the client, if there is
   /// a client. The tree and the identities must outlive this object.
-  Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session, const Identities& identities)
-      : tree_(tree), zxid_(zxid), time_ms_(time_ms), session_(session), identities_(identities), access_(identities) {}
+  Transaction(DataTree& tree, Zxid zxid, std::int64_t time_ms, SessionId session,
+              const Identities& identities)
+      : tree_(tree),
+        zxid_(zxid),
+        time_ms_(time_ms),
+        session_(session),
+        identities_(identities),
+        access_(identities) {}
 
   /// Performs a create, delete, setData or setACL. It changes nothing if it fails.
   Reply write(const Operation& operation);
@@ -47,7 +54,8 @@ class Transaction {
   ErrorCode remove(const Operation& operation);
   ErrorCode set_data(const Operation& operation, Reply& reply);
   ErrorCode set_acl(const Operation& operation, Reply& reply);
-  ErrorCode check(const Operation& operation, std::int32_t permissions, std::int32_t Znode::* version);
+  ErrorCode check(const Operation& operation, std::int32_t permissions,
+                  std::int32_t Znode::* version);
   bool is_permitted(const Znode& node, std::int32_t permissions);
   std::optional<Acl> resolve(const Acl& asked);
   void put(std::string_view path, std::optional<Znode> node);

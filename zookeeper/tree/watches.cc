@@ -23,7 +23,8 @@ WatchKinds kinds_of(WatcherType type) {
   switch (type) {
     case WatcherType::children: return watch::children;
     case WatcherType::data: return watch::data;
-    case WatcherType::any: return watch::data | watch::children | watch::persistent | watch::recursive;
+    case WatcherType::any:
+      return watch::data | watch::children | watch::persistent | watch::recursive;
     case WatcherType::persistent: return watch::persistent;
     case WatcherType::recursive: return watch::recursive;
   }
@@ -33,20 +34,24 @@ WatchKinds kinds_of(WatcherType type) {
 WatchKinds watch_of(const Operation& read, ErrorCode error) {
   const bool waits_for_creation = read.code == OpCode::exists && error == ErrorCode::no_node;
   if (!read.watch || (error != ErrorCode::ok && !waits_for_creation)) return 0;
-  return read.code == OpCode::exists || read.code == OpCode::get_data ? watch::data : watch::children;
+  return read.code == OpCode::exists || read.code == OpCode::get_data ? watch::data
+                                                                      : watch::children;
 }
 
 std::optional<EventType> missed_event(Restored list, const Znode* node, Zxid last_zxid_seen) {
-  if (list == Restored::exist) return node != nullptr ? std::optional(EventType::created) : std::nullopt;
+  if (list == Restored::exist)
+    return node != nullptr ? std::optional(EventType::created) : std::nullopt;
   if (node == nullptr) return EventType::deleted;
   if (list == Restored::data && node->mzxid > last_zxid_seen) return EventType::data_changed;
-  if (list == Restored::children && node->pzxid > last_zxid_seen) return EventType::children_changed;
+  if (list == Restored::children && node->pzxid > last_zxid_seen)
+    return EventType::children_changed;
   return std::nullopt;
 }
 
 Indexes changes_in(const std::vector<Indexes>& lists, const Indexes& chosen) {
   Indexes changes;
-  for (const std::uint32_t list : chosen) changes.insert(changes.end(), lists[list].begin(), lists[list].end());
+  for (const std::uint32_t list : chosen)
+    changes.insert(changes.end(), lists[list].begin(), lists[list].end());
   if (chosen.size() == 1) return changes;
   std::ranges::sort(changes);
   changes.erase(std::unique(changes.begin(), changes.end()), changes.end());
@@ -61,7 +66,8 @@ bool WatchTable::add(Watcher watcher, std::string_view path, WatchKinds kind) {
 
   const std::int64_t bytes = bytes_of_watch(path);
   const auto held = watchers_.find(watcher);
-  if ((held == watchers_.end() ? 0 : held->second.bytes) + bytes > bytes_max_ - bytes_ - bytes) return false;
+  if ((held == watchers_.end() ? 0 : held->second.bytes) + bytes > bytes_max_ - bytes_ - bytes)
+    return false;
 
   if (!is_watched) found = paths.emplace_hint(found, path, Watched());
   std::vector<Watcher>& watchers = found->second.watchers;
@@ -120,7 +126,8 @@ void WatchTable::remove_all(Watcher watcher) {
 bool WatchTable::sweep() {
   constexpr std::size_t watches_per_step = 1000;
   if (!sweep_from_ && unswept_bytes_ <= bytes_ / 16) return false;
-  auto [bit, from] = std::exchange(sweep_from_, std::nullopt).value_or(std::pair<std::size_t, std::string>());
+  auto [bit, from] =
+      std::exchange(sweep_from_, std::nullopt).value_or(std::pair<std::size_t, std::string>());
 
   for (std::size_t seen = 0; bit < paths_.size(); ++bit, from.clear()) {
     Paths& paths = paths_[bit];
@@ -131,7 +138,8 @@ bool WatchTable::sweep() {
       }
       std::vector<Watcher>& watchers = next->second.watchers;
       seen += watchers.size();
-      const std::size_t removed = std::erase_if(watchers, [this](Watcher watcher) { return !watchers_.contains(watcher); });
+      const std::size_t removed =
+          std::erase_if(watchers, [this](Watcher watcher) { return !watchers_.contains(watcher); });
       for (std::size_t i = 0; i < removed; ++i) release(watchers_.end(), next->first);
       next = watchers.empty() ? paths.erase(next) : std::next(next);
     }
@@ -151,7 +159,8 @@ Firing WatchTable::fire(const std::vector<Change>& changes) {
   for (std::uint32_t index = 0; index < changes.size(); ++index) {
     const EventType type = changes[index].type;
     std::string_view path = changes[index].path;
-    if (type == EventType::children_changed || type == EventType::deleted) fire_at(path, watch::children, index, firing);
+    if (type == EventType::children_changed || type == EventType::deleted)
+      fire_at(path, watch::children, index, firing);
     fire_at(path, watch::persistent, index, firing);
     if (type == EventType::children_changed) continue;
 
@@ -166,7 +175,8 @@ Firing WatchTable::fire(const std::vector<Change>& changes) {
 
 /// The watchers are visited only once per transaction, for the first change that fires these
 /// watches.
-void WatchTable::fire_at(std::string_view path, WatchKinds kind, std::uint32_t change, Firing& firing) {
+void WatchTable::fire_at(std::string_view path, WatchKinds kind, std::uint32_t change,
+                         Firing& firing) {
   Paths& paths = paths_[bit_of(kind)];
   const auto found = paths.find(path);
   if (found == paths.end()) return;

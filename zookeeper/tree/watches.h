@@ -7,8 +7,9 @@
 //   persistent  any of these                                       it stays
 //   recursive   created, deleted or set, or a znode below it is    it stays
 //
-// One transaction may make millions of events, and one connection may hold a million watches. So fire() only says which lists of
-// changes each watcher gets, and the watches of a connection that has ended are removed later, in steps.
+// One transaction may make millions of events, and one connection may hold a million watches. So
+// fire() only says which lists of changes each watcher gets, and the watches of a connection that
+// has ended are removed later, in steps.
 #pragma once
 
 #include <array>
@@ -89,7 +90,9 @@ class WatchTable {
   /// With this order, looking up each ancestor of a long path compares few bytes.
   struct ShortestFirst {
     using is_transparent = void;
-    bool operator()(std::string_view a, std::string_view b) const { return a.size() != b.size() ? a.size() < b.size() : a < b; }
+    bool operator()(std::string_view a, std::string_view b) const {
+      return a.size() != b.size() ? a.size() < b.size() : a < b;
+    }
   };
   /// An index into the Firing that has this number.
   struct InFiring {
@@ -118,7 +121,8 @@ class WatchTable {
   std::int64_t unswept_bytes_ = 0;  // The part of bytes_ that sweep() has not freed yet.
   std::size_t size_ = 0;
   std::uint64_t firings_ = 0;
-  std::optional<std::pair<std::size_t, std::string>> sweep_from_;  // The position at which sweep() continues: the bit number of a watch kind, and a path.
+  /// The position at which sweep() continues: the bit number of a watch kind, and a path.
+  std::optional<std::pair<std::size_t, std::string>> sweep_from_;
 };
 
 }  // namespace faultline::zookeeper

@@ -27,7 +27,8 @@ namespace faultline::client {
 struct NewTopic {
   std::string name;
   std::int32_t partitions = -1;  // The value -1 selects the broker's num.partitions.
-  std::int16_t replication_factor = -1;  // The value -1 selects the broker's default.replication.factor.
+  /// The value -1 selects the broker's default.replication.factor.
+  std::int16_t replication_factor = -1;
   std::map<std::string, std::string> configs;
 };
 
@@ -73,13 +74,14 @@ struct ReplicaSize {
   std::int64_t bytes = 0;
   std::int64_t offset_lag = 0;
   protocol::ReplicaCompaction compaction{};
-  std::int64_t unrepaired_offset = -1;  // The value is -1 if no offset is unrepaired or the broker does not report this field.
+  /// The value is -1 if no offset is unrepaired or the broker does not report this field.
+  std::int64_t unrepaired_offset = -1;
 };
 
 struct LogDirDescription {
   std::string path;
   protocol::ErrorCode error = protocol::ErrorCode::none;
-  std::int64_t total_bytes = -1;  // The value is -1 if the broker does not report it.
+  std::int64_t total_bytes = -1;   // The value is -1 if the broker does not report it.
   std::int64_t usable_bytes = -1;  // The value is -1 if the broker does not report it.
   std::vector<ReplicaSize> replicas;
 };
@@ -118,14 +120,16 @@ struct TopicState {
     std::int64_t end = -1;
   };
   TopicMetadata metadata;
-  std::map<std::int32_t, Bounds> offsets;  // The offset bounds of each partition whose leader has responded.
+  /// The offset bounds of each partition whose leader has responded.
+  std::map<std::int32_t, Bounds> offsets;
 };
 
 /// The outcome for each partition of a request.
 using PartitionOutcomes = std::map<TopicPartition, ClientResult<>>;
 
 struct Reassignment {
-  std::vector<std::int32_t> replicas;  // All replicas, including those that are being added or removed.
+  /// All replicas, including those that are being added or removed.
+  std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> adding;
   std::vector<std::int32_t> removing;
 };
@@ -133,8 +137,8 @@ struct Reassignment {
 struct QuorumReplica {
   std::int32_t id = -1;
   Uuid directory;
-  std::int64_t log_end_offset = -1;  // The value is -1 if the offset is unknown.
-  std::int64_t last_fetch_ms = -1;  // The Unix time by the leader's clock, or -1 if unknown.
+  std::int64_t log_end_offset = -1;     // The value is -1 if the offset is unknown.
+  std::int64_t last_fetch_ms = -1;      // The Unix time by the leader's clock, or -1 if unknown.
   std::int64_t last_caught_up_ms = -1;  // The Unix time by the leader's clock, or -1 if unknown.
 };
 
@@ -145,7 +149,9 @@ struct QuorumDescription {
   std::vector<QuorumReplica> voters;
   std::vector<QuorumReplica> observers;
   std::map<std::int32_t, Endpoint> endpoints;  // The endpoints of the voters.
-  std::vector<std::int32_t> other_history{};  // The nodes that have presented a different history to the leader. Apache Kafka never reports such nodes.
+  /// The nodes that have presented a different history to the leader. Apache Kafka never reports
+  /// such nodes.
+  std::vector<std::int32_t> other_history{};
   /// Observers that are configured as controllers. Apache Kafka reports none.
   std::vector<std::int32_t> non_voting_controllers{};
 };
@@ -164,7 +170,8 @@ struct FeatureChange {
 class Admin {
  public:
   /// Requires: config.validate() succeeds, and `env` outlives this object.
-  Admin(const Env& env, ClusterConfig config, std::string_view name = "admin") : cluster_(env, std::move(config), name) {}
+  Admin(const Env& env, ClusterConfig config, std::string_view name = "admin")
+      : cluster_(env, std::move(config), name) {}
 
   /// GroupAdmin and TransactionAdmin use this to share the connections.
   Cluster& cluster() { return cluster_; }
@@ -185,25 +192,29 @@ class Admin {
   ClientResult<TopicState> topic_state(const std::string& topic, Time deadline);
   /// Describes all topics if `topics` is empty. Fetches all pages. The error of a single topic is
   /// in its description.
-  ClientResult<std::map<std::string, TopicDescription>> describe_topic_partitions(const std::vector<std::string>& topics,
-                                                                                  Time deadline);
-  /// Deletes all records before `offset` (-1: before the high watermark). Returns: the new log start offset.
-  ClientResult<std::int64_t> delete_records(const TopicPartition& partition, std::int64_t offset, Time deadline);
+  ClientResult<std::map<std::string, TopicDescription>> describe_topic_partitions(
+      const std::vector<std::string>& topics, Time deadline);
+  /// Deletes all records before `offset` (-1: before the high watermark). Returns: the new log
+  /// start offset.
+  ClientResult<std::int64_t> delete_records(const TopicPartition& partition, std::int64_t offset,
+                                            Time deadline);
   /// See list_offsets() in broker/client/offsets.h.
-  ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> offsets(const std::map<TopicPartition, std::int64_t>& wanted,
-                                                                            Time deadline,
-                                                                            Isolation isolation = Isolation::read_uncommitted);
+  ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> offsets(
+      const std::map<TopicPartition, std::int64_t>& wanted, Time deadline,
+      Isolation isolation = Isolation::read_uncommitted);
 
   // Replicas and leaders of partitions (admin_partitions.cc).
 
   /// Elects leaders for all partitions if none are given. In that case the outcomes omit partitions
   /// that need no election.
-  ClientResult<PartitionOutcomes> elect_leaders(protocol::ElectionType type,
-                                                const std::optional<std::vector<TopicPartition>>& partitions, Time deadline);
+  ClientResult<PartitionOutcomes> elect_leaders(
+      protocol::ElectionType type, const std::optional<std::vector<TopicPartition>>& partitions,
+      Time deadline);
   /// Begins to move partitions to other replicas; std::nullopt cancels a move. A move continues
   /// after the response.
   ClientResult<PartitionOutcomes> alter_reassignments(
-      const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets, Time deadline);
+      const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets,
+      Time deadline);
   /// Returns the reassignments that are in progress.
   ClientResult<std::map<TopicPartition, Reassignment>> list_reassignments(Time deadline);
 
@@ -216,7 +227,8 @@ class Admin {
   /// Removes a permanently stopped broker from the metadata.
   ClientResult<> unregister_broker(std::int32_t id, Time deadline);
   /// Applies all of the changes or none.
-  ClientResult<> update_features(const std::map<std::string, FeatureChange>& changes, Time deadline, bool validate_only = false);
+  ClientResult<> update_features(const std::map<std::string, FeatureChange>& changes, Time deadline,
+                                 bool validate_only = false);
 
   // ACLs (admin_acls.cc).
 
@@ -226,21 +238,27 @@ class Admin {
   /// Creating an ACL that already exists is not an error. After an error, some of the ACLs may have
   /// been created.
   ClientResult<> create_acls(const std::vector<acl::Binding>& bindings, Time deadline);
-  /// Returns: the ACLs that the last attempt has deleted, sorted. After an error, some filters may have had their effect.
-  ClientResult<std::vector<acl::Binding>> delete_acls(const std::vector<acl::Filter>& filters, Time deadline);
+  /// Returns: the ACLs that the last attempt has deleted, sorted. After an error, some filters may
+  /// have had their effect.
+  ClientResult<std::vector<acl::Binding>> delete_acls(const std::vector<acl::Filter>& filters,
+                                                      Time deadline);
 
   // The cluster and its configuration (admin_configs.cc).
 
   /// Includes fenced brokers, if the version of the responding broker can report them.
   ClientResult<ClusterDescription> describe_cluster(Time deadline);
   /// Errors of a single directory are in its description.
-  ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker, Time deadline);
+  ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker,
+                                                                 Time deadline);
   ClientResult<BrokerStatus> describe_status(std::int32_t broker, Time deadline);
-  ClientResult<std::vector<ConfigEntry>> describe_configs(const ConfigResource& resource, Time deadline);
+  ClientResult<std::vector<ConfigEntry>> describe_configs(const ConfigResource& resource,
+                                                          Time deadline);
   /// Replaces the whole configuration. Prefer change_configs().
-  ClientResult<> alter_configs(const ConfigResource& resource, const std::map<std::string, std::string>& configs, Time deadline,
+  ClientResult<> alter_configs(const ConfigResource& resource,
+                               const std::map<std::string, std::string>& configs, Time deadline,
                                bool validate_only = false);
-  ClientResult<> change_configs(const ConfigResource& resource, const std::vector<ConfigChange>& changes, Time deadline,
+  ClientResult<> change_configs(const ConfigResource& resource,
+                                const std::vector<ConfigChange>& changes, Time deadline,
                                 bool validate_only = false);
 
  private:
@@ -250,17 +268,19 @@ class Admin {
   auto retrying(Time deadline, Attempt&& attempt) {
     const auto look_elsewhere = [&] {
       auto result = attempt();
-      if (!result && result.error().code == protocol::ErrorCode::not_controller) cluster_.avoid_controller();
+      if (!result && result.error().code == protocol::ErrorCode::not_controller)
+        cluster_.avoid_controller();
       return result;
     };
     return cluster_.retrying(deadline, look_elsewhere, [](const ClientError& error) {
-      const bool is_final =
-          error.code == protocol::ErrorCode::unknown_topic_or_partition || error.code == protocol::ErrorCode::unknown_topic_id;
+      const bool is_final = error.code == protocol::ErrorCode::unknown_topic_or_partition ||
+                            error.code == protocol::ErrorCode::unknown_topic_id;
       return error.retriable() && !is_final;
     });
   }
   template <class Request>
-  ClientResult<ResponseTo<Request>> call_for(const ConfigResource& resource, const Request& request, Time deadline);
+  ClientResult<ResponseTo<Request>> call_for(const ConfigResource& resource, const Request& request,
+                                             Time deadline);
   std::int32_t timeout_ms(Time deadline) const;
 
   Cluster cluster_;

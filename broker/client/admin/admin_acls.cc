@@ -10,7 +10,8 @@
 
 namespace faultline::client {
 
-ClientResult<std::vector<acl::Binding>> Admin::describe_acls(const acl::Filter& filter, Time deadline) {
+ClientResult<std::vector<acl::Binding>> Admin::describe_acls(const acl::Filter& filter,
+                                                             Time deadline) {
   const auto request = acl::wire_filter<protocol::DescribeAclsRequest>(filter);
   return retrying(deadline, [&]() -> ClientResult<std::vector<acl::Binding>> {
     const auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
@@ -36,7 +37,8 @@ ClientResult<> Admin::create_acls(const std::vector<acl::Binding>& bindings, Tim
   });
 }
 
-ClientResult<std::vector<acl::Binding>> Admin::delete_acls(const std::vector<acl::Filter>& filters, Time deadline) {
+ClientResult<std::vector<acl::Binding>> Admin::delete_acls(const std::vector<acl::Filter>& filters,
+                                                           Time deadline) {
   protocol::DeleteAclsRequest request;
   for (const acl::Filter& filter : filters)
     request.filters.push_back(acl::wire_filter<protocol::DeleteAclsRequest::Filter>(filter));

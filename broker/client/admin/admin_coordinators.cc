@@ -4,7 +4,9 @@
 
 namespace faultline::client {
 
-ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, const std::string& topic, Time deadline) {
+ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster,
+                                                             const std::string& topic,
+                                                             Time deadline) {
   using protocol::ErrorCode;
   const Metadata metadata = TRY(cluster.describe(std::vector<std::string>{topic}, deadline));
   const TopicMetadata* found = metadata.topic(topic);
@@ -13,7 +15,8 @@ ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, c
   if (found->error != ErrorCode::none) return ClientError(found->error, topic);
   for (const auto& [index, partition] : found->partitions) {
     if (partition.leader < 0) {
-      return ClientError(ErrorCode::coordinator_not_available, to_string(TopicPartition{topic, index}) + " has no leader");
+      return ClientError(ErrorCode::coordinator_not_available,
+                         to_string(TopicPartition{topic, index}) + " has no leader");
     }
     leaders[index] = {partition.leader, partition.leader_epoch, found->id};
   }

@@ -14,19 +14,23 @@ namespace faultline::client {
 /// Returns the error code of the only entry. A response about one id must have exactly one entry.
 template <class Entries>
 protocol::ErrorCode error_of_only(const Entries& entries) {
-  return entries.size() == 1 ? entries.front().error_code : protocol::ErrorCode::unknown_server_error;
+  return entries.size() == 1 ? entries.front().error_code
+                             : protocol::ErrorCode::unknown_server_error;
 }
 
-/// The leader of each partition of an internal topic; empty if the topic has not been created yet. Suspends.
+/// The leader of each partition of an internal topic; empty if the topic has not been created yet.
+/// Suspends.
 /// Errors: COORDINATOR_NOT_AVAILABLE if a partition has no leader.
-ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster, const std::string& topic, Time deadline);
+ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster,
+                                                             const std::string& topic,
+                                                             Time deadline);
 
 /// Returns the responses of all brokers that lead a partition of the internal `topic`, by broker.
 /// Asks again if a partition had no leader or changed its leader meanwhile, because its ids would
 /// be silently missing. Suspends.
 template <class Request>
-ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(Cluster& cluster, const std::string& topic,
-                                                                               const Request& request, Time deadline) {
+ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(
+    Cluster& cluster, const std::string& topic, const Request& request, Time deadline) {
   using protocol::ErrorCode;
   using Responses = std::map<std::int32_t, ResponseTo<Request>>;
   return cluster.retrying(deadline, [&]() -> ClientResult<Responses> {
@@ -40,7 +44,8 @@ ClientResult<std::map<std::int32_t, ResponseTo<Request>>> ask_all_coordinators(C
       responses.emplace(leader.broker, std::move(response));
     }
     const auto afterwards = TRY(coordinators_of(cluster, topic, deadline));
-    if (afterwards != before) return ClientError(ErrorCode::not_coordinator, "the leaders of " + topic + " keep changing");
+    if (afterwards != before)
+      return ClientError(ErrorCode::not_coordinator, "the leaders of " + topic + " keep changing");
     return responses;
   });
 }

@@ -17,7 +17,9 @@ namespace faultline::client {
 
 struct GroupSummary {
   std::string type;  // The group type: "classic", or "consumer" for KIP-848.
-  std::string protocol_type;  // The protocol type, such as "consumer" or "connect". It is empty if the group only stores offsets.
+  /// The protocol type, such as "consumer" or "connect". It is empty if the group only stores
+  /// offsets.
+  std::string protocol_type;
   std::string state;
   std::int32_t coordinator = -1;
 };
@@ -55,7 +57,8 @@ class GroupAdmin {
   /// Creates the group if need be. Errors: UNKNOWN_MEMBER_ID while the group has members.
   ClientResult<> set_offsets(const std::string& group, const Offsets& offsets, Time deadline);
   /// Errors of a partition: GROUP_SUBSCRIBED_TO_TOPIC.
-  ClientResult<PartitionOutcomes> remove_offsets(const std::string& group, const PartitionSet& partitions, Time deadline);
+  ClientResult<PartitionOutcomes> remove_offsets(const std::string& group,
+                                                 const PartitionSet& partitions, Time deadline);
 
  private:
   Cluster& cluster_;

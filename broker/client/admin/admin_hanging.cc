@@ -16,15 +16,18 @@ namespace {
 using protocol::ErrorCode;
 using OpenTransactions = std::vector<OpenTransaction>;
 
-ClientResult<> collect_open(const protocol::DescribeProducersResponse& response, OpenTransactions& open) {
+ClientResult<> collect_open(const protocol::DescribeProducersResponse& response,
+                            OpenTransactions& open) {
   for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
       const TopicPartition partition{topic.name, said.partition_index};
-      if (said.error_code != ErrorCode::none) return ClientError(said.error_code, to_string(partition));
+      if (said.error_code != ErrorCode::none)
+        return ClientError(said.error_code, to_string(partition));
       for (const auto& producer : said.active_producers) {
         if (producer.current_txn_start_offset < 0) continue;
         open.push_back({partition, producer.current_txn_start_offset, producer.producer_id,
-                        static_cast<std::int16_t>(producer.producer_epoch), producer.coordinator_epoch, producer.last_timestamp});
+                        static_cast<std::int16_t>(producer.producer_epoch),
+                        producer.coordinator_epoch, producer.last_timestamp});
       }
     }
   }
@@ -33,15 +36,19 @@ ClientResult<> collect_open(const protocol::DescribeProducersResponse& response,
 
 /// Makes one attempt to list the open transactions. Sends one request for the metadata of all
 /// topics, and one request to each leader.
-ClientResult<OpenTransactions> ask_for_open(Cluster& cluster, const std::set<TopicPartition>& partitions, Time deadline) {
+ClientResult<OpenTransactions> ask_for_open(Cluster& cluster,
+                                            const std::set<TopicPartition>& partitions,
+                                            Time deadline) {
   const Metadata metadata = TRY(cluster.describe(std::nullopt, deadline));
   std::map<std::int32_t, protocol::DescribeProducersRequest> requests;
   for (const TopicPartition& partition : partitions) {
     const PartitionMetadata* known = metadata.partition(partition);
     if (known == nullptr) continue;  // The topic has been deleted.
-    if (known->leader < 0) return ClientError(ErrorCode::leader_not_available, to_string(partition));
+    if (known->leader < 0)
+      return ClientError(ErrorCode::leader_not_available, to_string(partition));
     auto& topics = requests[known->leader].topics;
-    if (topics.empty() || topics.back().name != partition.topic) topics.push_back({partition.topic, {}});
+    if (topics.empty() || topics.back().name != partition.topic)
+      topics.push_back({partition.topic, {}});
     topics.back().partition_indexes.push_back(partition.partition);
   }
   OpenTransactions open;
@@ -58,14 +65,16 @@ std::pair<TopicPartition, std::int64_t> first_record_of(const OpenTransaction& o
 
 }  // namespace
 
-ClientResult<OpenTransactions> TransactionAdmin::open_in(const std::set<TopicPartition>& partitions, Time deadline) {
+ClientResult<OpenTransactions> TransactionAdmin::open_in(const std::set<TopicPartition>& partitions,
+                                                         Time deadline) {
   const auto attempt = [&] { return ask_for_open(cluster_, partitions, deadline); };
   OpenTransactions open = TRY(cluster_.retrying(deadline, attempt));
   std::ranges::sort(open, {}, first_record_of);
   return open;
 }
 
-ClientResult<OpenTransactions> TransactionAdmin::hanging_in(const std::set<TopicPartition>& partitions, Time deadline) {
+ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
+    const std::set<TopicPartition>& partitions, Time deadline) {
   OpenTransactions suspects = TRY(open_in(partitions, deadline));
   if (suspects.empty()) return suspects;
   std::vector<std::int64_t> producer_ids;
@@ -74,7 +83,8 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(const std::set<Topic
     if (!summary.is_open()) continue;
     const TransactionDescription known = TRY(describe(id, deadline));
     std::erase_if(suspects, [&](const OpenTransaction& open) {
-      return open.producer_id == known.summary.producer_id && known.partitions.contains(open.partition);
+      return open.producer_id == known.summary.producer_id &&
+             known.partitions.contains(open.partition);
     });
   }
   const OpenTransactions still_open = TRY(open_in(partitions, deadline));
@@ -96,8 +106,9 @@ ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transactio
     cluster_.mark_stale(partition.topic);
     const Leader leader = TRY(cluster_.leader(partition, deadline));
     const auto response = TRY(cluster_.call(leader.broker, request, {.deadline = deadline}));
-    const ErrorCode code =
-        response.markers.empty() ? ErrorCode::unknown_server_error : FirstPartitionError()(response.markers.front());
+    const ErrorCode code = response.markers.empty()
+                               ? ErrorCode::unknown_server_error
+                               : FirstPartitionError()(response.markers.front());
     return code == ErrorCode::none ? ClientResult<>() : admin_error(code, to_string(partition));
   });
 }

@@ -12,9 +12,11 @@ namespace {
 
 using protocol::ErrorCode;
 
-ClientResult<> outcome(const TopicPartition& partition, ErrorCode code, const std::optional<std::string>& message) {
+ClientResult<> outcome(const TopicPartition& partition, ErrorCode code,
+                       const std::optional<std::string>& message) {
   if (code == ErrorCode::none) return {};
-  return admin_error(code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
+  return admin_error(
+      code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
 }
 
 /// Returns the entry for the topic `name` in a request that lists partitions by topic.
@@ -36,7 +38,8 @@ TopicDescription describe(const protocol::DescribeTopicPartitionsResponse::Topic
   return topic;
 }
 
-PartitionDescription describe(const protocol::DescribeTopicPartitionsResponse::Topic::Partition& said) {
+PartitionDescription describe(
+    const protocol::DescribeTopicPartitionsResponse::Topic::Partition& said) {
   PartitionDescription partition;
   partition.error = said.error_code;
   partition.leader = said.leader_id;
@@ -53,47 +56,53 @@ PartitionDescription describe(const protocol::DescribeTopicPartitionsResponse::T
 /// client would send requests forever.
 bool advances(const std::optional<protocol::DescribeTopicPartitionsCursor>& from,
               const protocol::DescribeTopicPartitionsCursor& to) {
-  return !from || std::pair(from->topic_name, from->partition_index) < std::pair(to.topic_name, to.partition_index);
+  return !from || std::pair(from->topic_name, from->partition_index) <
+                      std::pair(to.topic_name, to.partition_index);
 }
 
 }  // namespace
 
-ClientResult<std::map<std::string, TopicDescription>> Admin::describe_topic_partitions(const std::vector<std::string>& topics,
-                                                                                       Time deadline) {
+ClientResult<std::map<std::string, TopicDescription>> Admin::describe_topic_partitions(
+    const std::vector<std::string>& topics, Time deadline) {
   protocol::DescribeTopicPartitionsRequest request;
   for (const std::string& name : topics) request.topics.push_back({name});
   std::map<std::string, TopicDescription> described;
   for (;;) {
-    const auto page = TRY(retrying(deadline, [&] { return cluster_.call_any(request, {.deadline = deadline}); }));
+    const auto page =
+        TRY(retrying(deadline, [&] { return cluster_.call_any(request, {.deadline = deadline}); }));
     for (const auto& said : page.topics) {
       if (!said.name.has_value()) continue;
       TopicDescription& topic = described.try_emplace(*said.name, describe(said)).first->second;
-      for (const auto& partition : said.partitions) topic.partitions[partition.partition_index] = describe(partition);
+      for (const auto& partition : said.partitions)
+        topic.partitions[partition.partition_index] = describe(partition);
     }
     if (!page.next_cursor.has_value()) return described;
-    if (!advances(request.cursor, *page.next_cursor)) return ClientError(Error(Errc::malformed, "a page that leads nowhere"));
+    if (!advances(request.cursor, *page.next_cursor))
+      return ClientError(Error(Errc::malformed, "a page that leads nowhere"));
     request.cursor = page.next_cursor;
   }
 }
 
-ClientResult<PartitionOutcomes> Admin::elect_leaders(protocol::ElectionType type,
-                                                     const std::optional<std::vector<TopicPartition>>& partitions,
-                                                     Time deadline) {
+ClientResult<PartitionOutcomes> Admin::elect_leaders(
+    protocol::ElectionType type, const std::optional<std::vector<TopicPartition>>& partitions,
+    Time deadline) {
   protocol::ElectLeadersRequest request;
   request.election_type = type;
   if (partitions.has_value()) {
     auto& topics = request.topic_partitions.emplace();
     for (const TopicPartition& partition : *partitions) {
-      topic_of(topics, partition.topic, &protocol::ElectLeadersRequest::Topic::topic).partitions.push_back(partition.partition);
+      topic_of(topics, partition.topic, &protocol::ElectLeadersRequest::Topic::topic)
+          .partitions.push_back(partition.partition);
     }
   }
 
-  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ElectLeadersResponse> {
-    request.timeout_ms = timeout_ms(deadline);
-    auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    if (said.error_code != ErrorCode::none) return admin_error(said.error_code, "ElectLeaders");
-    return said;
-  }));
+  const auto response =
+      TRY(retrying(deadline, [&]() -> ClientResult<protocol::ElectLeadersResponse> {
+        request.timeout_ms = timeout_ms(deadline);
+        auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+        if (said.error_code != ErrorCode::none) return admin_error(said.error_code, "ElectLeaders");
+        return said;
+      }));
 
   PartitionOutcomes outcomes;
   for (const auto& topic : response.replica_election_results) {
@@ -106,20 +115,23 @@ ClientResult<PartitionOutcomes> Admin::elect_leaders(protocol::ElectionType type
 }
 
 ClientResult<PartitionOutcomes> Admin::alter_reassignments(
-    const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets, Time deadline) {
+    const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets,
+    Time deadline) {
   protocol::AlterPartitionReassignmentsRequest request;
   for (const auto& [partition, replicas] : targets) {
-    topic_of(request.topics, partition.topic, &protocol::AlterPartitionReassignmentsRequest::Topic::name)
+    topic_of(request.topics, partition.topic,
+             &protocol::AlterPartitionReassignmentsRequest::Topic::name)
         .partitions.push_back({partition.partition, replicas});
   }
 
-  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::AlterPartitionReassignmentsResponse> {
-    request.timeout_ms = timeout_ms(deadline);
-    auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    if (said.error_code != ErrorCode::none)
-      return admin_error(said.error_code, "AlterPartitionReassignments", said.error_message);
-    return said;
-  }));
+  const auto response =
+      TRY(retrying(deadline, [&]() -> ClientResult<protocol::AlterPartitionReassignmentsResponse> {
+        request.timeout_ms = timeout_ms(deadline);
+        auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+        if (said.error_code != ErrorCode::none)
+          return admin_error(said.error_code, "AlterPartitionReassignments", said.error_message);
+        return said;
+      }));
 
   PartitionOutcomes outcomes;
   for (const auto& topic : response.responses) {
@@ -133,17 +145,20 @@ ClientResult<PartitionOutcomes> Admin::alter_reassignments(
 
 ClientResult<std::map<TopicPartition, Reassignment>> Admin::list_reassignments(Time deadline) {
   protocol::ListPartitionReassignmentsRequest request;
-  const auto response = TRY(retrying(deadline, [&]() -> ClientResult<protocol::ListPartitionReassignmentsResponse> {
-    request.timeout_ms = timeout_ms(deadline);
-    auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    if (said.error_code != ErrorCode::none)
-      return ClientError(said.error_code, said.error_message.value_or("ListPartitionReassignments"));
-    return said;
-  }));
+  const auto response =
+      TRY(retrying(deadline, [&]() -> ClientResult<protocol::ListPartitionReassignmentsResponse> {
+        request.timeout_ms = timeout_ms(deadline);
+        auto said = TRY(cluster_.call_controller(request, {.deadline = deadline}));
+        if (said.error_code != ErrorCode::none)
+          return ClientError(said.error_code,
+                             said.error_message.value_or("ListPartitionReassignments"));
+        return said;
+      }));
   std::map<TopicPartition, Reassignment> moves;
   for (const auto& topic : response.topics) {
     for (const auto& said : topic.partitions) {
-      moves[{topic.name, said.partition_index}] = {said.replicas, said.adding_replicas, said.removing_replicas};
+      moves[{topic.name, said.partition_index}] = {said.replicas, said.adding_replicas,
+                                                   said.removing_replicas};
     }
   }
   return moves;

@@ -1,4 +1,5 @@
-// The calls of Admin that concern the metadata quorum, the registered brokers and the cluster's features.
+// The calls of Admin that concern the metadata quorum, the registered brokers and the cluster's
+// features.
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
 #include "broker/protocol/messages/add_raft_voter.h"
@@ -19,14 +20,15 @@ constexpr std::string_view controller_listener = "CONTROLLER";
 std::vector<QuorumReplica> replicas(const std::vector<DescribeQuorumResponse::ReplicaState>& said) {
   std::vector<QuorumReplica> replicas;
   for (const auto& replica : said) {
-    replicas.push_back({replica.replica_id, replica.replica_directory_id, replica.log_end_offset, replica.last_fetch_timestamp,
-                        replica.last_caught_up_timestamp});
+    replicas.push_back({replica.replica_id, replica.replica_directory_id, replica.log_end_offset,
+                        replica.last_fetch_timestamp, replica.last_caught_up_timestamp});
   }
   return replicas;
 }
 
 /// Returns the response's entry for the quorum's only partition.
-ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(const DescribeQuorumResponse& said) {
+ClientResult<DescribeQuorumResponse::Topic::Partition> the_partition(
+    const DescribeQuorumResponse& said) {
   for (const auto& topic : said.topics) {
     for (const auto& partition : topic.partitions) {
       if (topic.topic_name != metadata_topic || partition.partition_index != 0) continue;
@@ -52,7 +54,8 @@ ClientResult<QuorumDescription> Admin::describe_quorum(Time deadline) {
     quorum.other_history = said.other_history;
     quorum.non_voting_controllers = said.non_voting_controllers;
     for (const auto& node : said.nodes) {
-      if (!node.listeners.empty()) quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};
+      if (!node.listeners.empty())
+        quorum.endpoints[node.node_id] = {node.listeners.front().host, node.listeners.front().port};
     }
     return quorum;
   });
@@ -62,10 +65,12 @@ ClientResult<> Admin::add_voter(const QuorumVoter& voter, Time deadline) {
   protocol::AddRaftVoterRequest request;
   request.voter_id = voter.id;
   request.voter_directory_id = voter.directory;
-  request.listeners.push_back({std::string(controller_listener), voter.endpoint.host, voter.endpoint.port});
+  request.listeners.push_back(
+      {std::string(controller_listener), voter.endpoint.host, voter.endpoint.port});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
-    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(voter.id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})),
+                         "voter " + std::to_string(voter.id));
   });
 }
 
@@ -74,7 +79,8 @@ ClientResult<> Admin::remove_voter(std::int32_t id, const Uuid& directory, Time 
   request.voter_id = id;
   request.voter_directory_id = directory;
   return retrying(deadline, [&]() -> ClientResult<> {
-    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "voter " + std::to_string(id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})),
+                         "voter " + std::to_string(id));
   });
 }
 
@@ -82,15 +88,18 @@ ClientResult<> Admin::unregister_broker(std::int32_t id, Time deadline) {
   protocol::UnregisterBrokerRequest request;
   request.broker_id = id;
   return retrying(deadline, [&]() -> ClientResult<> {
-    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})), "broker " + std::to_string(id));
+    return admin_outcome(TRY(cluster_.call_controller(request, {.deadline = deadline})),
+                         "broker " + std::to_string(id));
   });
 }
 
-ClientResult<> Admin::update_features(const std::map<std::string, FeatureChange>& changes, Time deadline, bool validate_only) {
+ClientResult<> Admin::update_features(const std::map<std::string, FeatureChange>& changes,
+                                      Time deadline, bool validate_only) {
   protocol::UpdateFeaturesRequest request;
   request.validate_only = validate_only;
   for (const auto& [name, change] : changes) {
-    request.feature_updates.push_back({name, change.level, change.type != protocol::FeatureUpgradeType::upgrade, change.type});
+    request.feature_updates.push_back(
+        {name, change.level, change.type != protocol::FeatureUpgradeType::upgrade, change.type});
   }
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);

@@ -21,16 +21,20 @@ constexpr std::int64_t broker_timeout_ms_max = 60'000;
 constexpr Duration leader_timeout = 2s;
 
 /// Converts the broker's error code for one subject into a result.
-ClientResult<> outcome(ErrorCode code, const std::string& subject, const std::optional<std::string>& message) {
+ClientResult<> outcome(ErrorCode code, const std::string& subject,
+                       const std::optional<std::string>& message) {
   return code == ErrorCode::none ? ClientResult<>() : admin_error(code, subject, message);
 }
 
-ClientError left_out(const std::string& subject) { return Error(Errc::malformed, "the response leaves out " + subject); }
+ClientError left_out(const std::string& subject) {
+  return Error(Errc::malformed, "the response leaves out " + subject);
+}
 
 }  // namespace
 
 std::int32_t Admin::timeout_ms(Time deadline) const {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - cluster_.clock().now()).count();
+  const auto left =
+      std::chrono::ceil<std::chrono::milliseconds>(deadline - cluster_.clock().now()).count();
   return static_cast<std::int32_t>(std::clamp<std::int64_t>(left, 1, broker_timeout_ms_max));
 }
 
@@ -38,7 +42,8 @@ ClientResult<> Admin::create_topic(const NewTopic& topic, Time deadline, bool va
   protocol::CreateTopicsRequest request;
   request.validate_only = validate_only;
   request.topics.push_back({topic.name, topic.partitions, topic.replication_factor, {}, {}});
-  for (const auto& [name, value] : topic.configs) request.topics.front().configs.push_back({name, value});
+  for (const auto& [name, value] : topic.configs)
+    request.topics.front().configs.push_back({name, value});
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
     const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
@@ -76,7 +81,8 @@ ClientResult<> Admin::delete_topic(const Uuid& id, Time deadline) {
   });
 }
 
-ClientResult<> Admin::create_partitions(const std::string& topic, std::int32_t total, Time deadline) {
+ClientResult<> Admin::create_partitions(const std::string& topic, std::int32_t total,
+                                        Time deadline) {
   protocol::CreatePartitionsRequest request;
   request.topics.push_back({topic, total, std::nullopt});
   return retrying(deadline, [&]() -> ClientResult<> {
@@ -109,7 +115,9 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
     if (partition.leader >= 0) wanted[{topic, index}] = earliest_offset;
   }
 
-  const auto ask = [&] { return offsets(wanted, std::min(deadline, after(cluster_.clock().now(), leader_timeout))); };
+  const auto ask = [&] {
+    return offsets(wanted, std::min(deadline, after(cluster_.clock().now(), leader_timeout)));
+  };
   for (const auto& [partition, start] : TRY(ask())) {
     if (start) {
       wanted[partition] = latest_offset;
@@ -132,7 +140,8 @@ ClientResult<TopicState> Admin::topic_state(const std::string& topic, Time deadl
   return state;
 }
 
-ClientResult<std::int64_t> Admin::delete_records(const TopicPartition& partition, std::int64_t offset, Time deadline) {
+ClientResult<std::int64_t> Admin::delete_records(const TopicPartition& partition,
+                                                 std::int64_t offset, Time deadline) {
   protocol::DeleteRecordsRequest request;
   request.topics.push_back({partition.topic, {{partition.partition, offset}}});
   return retrying(deadline, [&]() -> ClientResult<std::int64_t> {

@@ -52,17 +52,20 @@ class TransactionAdmin {
 
   /// Returns the transactions by transactional id. If `producer_ids` is not empty, returns only the
   /// transactions of those producers.
-  ClientResult<std::map<std::string, TransactionSummary>> list(Time deadline, const std::vector<std::int64_t>& producer_ids = {});
+  ClientResult<std::map<std::string, TransactionSummary>> list(
+      Time deadline, const std::vector<std::int64_t>& producer_ids = {});
   /// Errors: TRANSACTIONAL_ID_NOT_FOUND.
   ClientResult<TransactionDescription> describe(const std::string& id, Time deadline);
-  /// Takes the id away from its producer, and waits until its transaction has ended: by an abort, unless a commit was under way.
-  /// `timeout_ms` is the transaction timeout that the id keeps.
+  /// Takes the id away from its producer, and waits until its transaction has ended: by an abort,
+  /// unless a commit was under way. `timeout_ms` is the transaction timeout that the id keeps.
   ClientResult<> fence(const std::string& id, std::int32_t timeout_ms, Time deadline);
 
   // Calls to partition leaders (admin_hanging.cc).
 
-  ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions, Time deadline);
-  ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions, Time deadline);
+  ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions,
+                                                     Time deadline);
+  ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions,
+                                                        Time deadline);
   /// Writes an abort marker into this partition only.
   /// Requires: the transaction hangs. Otherwise a part of it may still be committed.
   ClientResult<> abort_hanging(const OpenTransaction& transaction, Time deadline);

@@ -26,9 +26,12 @@ class UserAdmin {
 
   /// Describes all users if `users` is empty. Errors: RESOURCE_NOT_FOUND (a named user has no
   /// credential).
-  ClientResult<std::vector<UserCredential>> describe(const std::vector<std::string>& users, Time deadline);
-  /// Creates the credential or replaces it. Connections that have logged in stay. Errors: UNACCEPTABLE_CREDENTIAL.
-  ClientResult<> set_password(const UserCredential& credential, std::string_view password, Time deadline);
+  ClientResult<std::vector<UserCredential>> describe(const std::vector<std::string>& users,
+                                                     Time deadline);
+  /// Creates the credential or replaces it. Connections that have logged in stay. Errors:
+  /// UNACCEPTABLE_CREDENTIAL.
+  ClientResult<> set_password(const UserCredential& credential, std::string_view password,
+                              Time deadline);
   /// Errors: RESOURCE_NOT_FOUND.
   ClientResult<> remove(const std::string& user, sasl::Mechanism mechanism, Time deadline);
 

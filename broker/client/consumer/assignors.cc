@@ -6,7 +6,8 @@
 namespace faultline::client {
 namespace {
 
-std::vector<std::size_t> subscribers_of(const std::string& topic, std::span<const Subscriber> members) {
+std::vector<std::size_t> subscribers_of(const std::string& topic,
+                                        std::span<const Subscriber> members) {
   std::vector<std::size_t> found;
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (members[i].topics.contains(topic)) found.push_back(i);
@@ -28,7 +29,8 @@ class StickyAssignment {
   std::vector<PartitionSet> run() && {
     find_owners();
     for (auto& [partition, seat] : seats_) {
-      if (seat.owner && members_[*seat.owner].topics.contains(partition.topic)) give(seat, *seat.owner);
+      if (seat.owner && members_[*seat.owner].topics.contains(partition.topic))
+        give(seat, *seat.owner);
     }
     for (auto& [partition, seat] : seats_) {
       if (!seat.next) give(seat, least_loaded(partition.topic));
@@ -61,7 +63,8 @@ class StickyAssignment {
   }
 
   std::size_t least_loaded(const std::string& topic) const {
-    return std::ranges::min(subscribers_.at(topic), {}, [this](std::size_t member) { return loads_[member]; });
+    return std::ranges::min(subscribers_.at(topic), {},
+                            [this](std::size_t member) { return loads_[member]; });
   }
 
   void give(Seat& seat, std::size_t member) {
@@ -91,7 +94,8 @@ class StickyAssignment {
 
 }  // namespace
 
-std::vector<PartitionSet> assign_ranges(std::span<const Subscriber> members, const PartitionCounts& counts) {
+std::vector<PartitionSet> assign_ranges(std::span<const Subscriber> members,
+                                        const PartitionCounts& counts) {
   std::vector<PartitionSet> assigned(members.size());
   for (const auto& [topic, count] : counts) {
     const std::vector<std::size_t> subscribers = subscribers_of(topic, members);
@@ -106,7 +110,8 @@ std::vector<PartitionSet> assign_ranges(std::span<const Subscriber> members, con
   return assigned;
 }
 
-std::vector<PartitionSet> assign_cooperatively(std::span<const Subscriber> members, const PartitionCounts& counts) {
+std::vector<PartitionSet> assign_cooperatively(std::span<const Subscriber> members,
+                                               const PartitionCounts& counts) {
   return StickyAssignment(members, counts).run();
 }
 

@@ -19,12 +19,17 @@ Result<> ConsumerConfig::validate() const {
     return Error(Errc::invalid_argument, "fetch.max.wait.ms: expected 0 to 2147483647");
   }
   if (decompressed_batch_bytes_max == 0)
-    return Error(Errc::invalid_argument, "the limit of a decompressed batch must be greater than zero");
+    return Error(Errc::invalid_argument,
+                 "the limit of a decompressed batch must be greater than zero");
   return {};
 }
 
 Consumer::Consumer(const Env& env, ConsumerConfig config, std::string_view name)
-    : clock_(env.clock), trace_(env.trace), config_(std::move(config)), cluster_(env, config_.cluster, name), tasks_(env.tasks) {
+    : clock_(env.clock),
+      trace_(env.trace),
+      config_(std::move(config)),
+      cluster_(env, config_.cluster, name),
+      tasks_(env.tasks) {
   ENSURE(config_.validate().has_value());
 }
 
@@ -45,7 +50,8 @@ void Consumer::assign(const std::vector<TopicPartition>& partitions) {
     if (config_.offset_reset != OffsetReset::none) {
       fresh.target = reset_position();
     } else {
-      fresh.error = Error(Errc::invalid_argument, to_string(name) + ": no position, and auto.offset.reset is none");
+      fresh.error = Error(Errc::invalid_argument,
+                          to_string(name) + ": no position, and auto.offset.reset is none");
     }
   }
   partitions_ = std::move(next);
@@ -79,7 +85,8 @@ std::optional<std::int64_t> Consumer::known_end(const TopicPartition& name) cons
 
 Consumer::Partition* Consumer::still_asked(const TopicPartition& name, std::uint64_t assignment) {
   const auto found = partitions_.find(name);
-  return found != partitions_.end() && found->second.assignment == assignment ? &found->second : nullptr;
+  return found != partitions_.end() && found->second.assignment == assignment ? &found->second
+                                                                              : nullptr;
 }
 
 ClientResult<Polled> Consumer::poll(Duration wait_max, std::size_t records_max) {
@@ -102,46 +109,51 @@ Polled Consumer::take(std::size_t records_max) {
   if (partitions_.empty()) return polled;
 
   auto it = served_last_.has_value() ? partitions_.upper_bound(*served_last_) : partitions_.begin();
-  for (std::size_t i = 0; i < partitions_.size() && polled.records.size() < records_max; ++i, ++it) {
+  for (std::size_t i = 0; i < partitions_.size() && polled.records.size() < records_max;
+       ++i, ++it) {
     if (it == partitions_.end()) it = partitions_.begin();
     auto& [name, partition] = *it;
     if (!partition.fetched.empty()) {
       served_last_ = name;
       const std::size_t before = polled.records.size();
       const std::size_t capacity = records_max - before;
-      Result<> taken =
-          partition.fetched.take(name, capacity, config_.decompressed_batch_bytes_max, partition.position, polled.records);
+      Result<> taken = partition.fetched.take(name, capacity, config_.decompressed_batch_bytes_max,
+                                              partition.position, polled.records);
       partition.last_epoch = std::max(partition.last_epoch, partition.fetched.last_epoch());
-      for (std::size_t r = before; r < polled.records.size(); ++r) polled.records[r].topic_id = partition.topic_id;
+      for (std::size_t r = before; r < polled.records.size(); ++r)
+        polled.records[r].topic_id = partition.topic_id;
       if (!taken) {
-        fail(partition, name, ClientError(ErrorCode::corrupt_message, to_string(name) + ": " + to_string(taken.error())));
+        fail(partition, name,
+             ClientError(ErrorCode::corrupt_message,
+                         to_string(name) + ": " + to_string(taken.error())));
       }
     }
 
     if (partition.error.has_value()) {
-      polled.errors.push_back(
-          {name, partition.target.has_value() ? -1 : partition.position, *std::exchange(partition.error, std::nullopt)});
+      polled.errors.push_back({name, partition.target.has_value() ? -1 : partition.position,
+                               *std::exchange(partition.error, std::nullopt)});
     }
   }
   return polled;
 }
 
-ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::end_offsets(const std::vector<TopicPartition>& partitions,
-                                                                           Time deadline) {
+ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::end_offsets(
+    const std::vector<TopicPartition>& partitions, Time deadline) {
   return ends(partitions, latest_offset, deadline);
 }
 
-ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::beginning_offsets(const std::vector<TopicPartition>& partitions,
-                                                                                 Time deadline) {
+ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::beginning_offsets(
+    const std::vector<TopicPartition>& partitions, Time deadline) {
   return ends(partitions, earliest_offset, deadline);
 }
 
-ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::ends(const std::vector<TopicPartition>& partitions,
-                                                                    std::int64_t which, Time deadline) {
+ClientResult<std::map<TopicPartition, std::int64_t>> Consumer::ends(
+    const std::vector<TopicPartition>& partitions, std::int64_t which, Time deadline) {
   std::map<TopicPartition, std::int64_t> wanted;
   for (const TopicPartition& partition : partitions) wanted[partition] = which;
   std::map<TopicPartition, std::int64_t> offsets;
-  for (const auto& [partition, found] : TRY(offsets_for_times(wanted, deadline))) offsets[partition] = found.offset;
+  for (const auto& [partition, found] : TRY(offsets_for_times(wanted, deadline)))
+    offsets[partition] = found.offset;
   return offsets;
 }
 
@@ -155,7 +167,8 @@ ClientResult<std::map<TopicPartition, FoundOffset>> Consumer::offsets_for_times(
   return offsets;
 }
 
-ClientResult<std::vector<TopicPartition>> Consumer::partitions_of(const std::string& topic, Time deadline) {
+ClientResult<std::vector<TopicPartition>> Consumer::partitions_of(const std::string& topic,
+                                                                  Time deadline) {
   const std::int32_t count = TRY(cluster_.partition_count(topic, deadline));
   std::vector<TopicPartition> partitions;
   for (std::int32_t i = 0; i < count; ++i) partitions.push_back({topic, i});

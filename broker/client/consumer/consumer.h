@@ -1,15 +1,20 @@
 // Consumer: reads the partitions that are assigned to it, each from a given position.
 //
-// Fetches run in the background, one at a time to each broker, and continue while the user looks at what poll() returned: the
-// next one starts when all that came from that broker has been handed out. They go to the leader, or to a replica near by that
-// the leader names (client.rack). Each fetch names the leader epoch of the last record, so that the broker can notice when its
-// log has lost records that were read (KIP-320). Then the position goes back to where the logs diverge or, without an
-// offset_reset, the user gets an error. GroupConsumer adds the membership in a group.
+// Fetches run in the background, one at a time to each broker, and continue while the user looks at
+// what poll() returned: the next one starts when all that came from that broker has been handed
+// out. They go to the leader, or to a replica near by that the leader names (client.rack). Each
+// fetch names the leader epoch of the last record, so that the broker can notice when its log has
+// lost records that were read (KIP-320). Then the position goes back to where the logs diverge or,
+// without an offset_reset, the user gets an error. GroupConsumer adds the membership in a group.
 //
-//   retried here      errors that pass: broken connections, new leaders; Polled::retrying names the last one
-//   given to the user errors of one partition that do not pass: Polled::errors. A batch that fails its checksum is
-//                     an error at its offset, never data; the position stays there, and the next poll fetches it again
-//   skipped           control batches and, with read_committed, aborted transactions; the position passes over them
+//   retried here      errors that pass: broken connections, new leaders; Polled::retrying names the
+//                     last one
+//   given to the user errors of one partition that do not pass: Polled::errors. A batch that fails
+//   its checksum is
+//                     an error at its offset, never data; the position stays there, and the next
+//                     poll fetches it again
+//   skipped           control batches and, with read_committed, aborted transactions; the position
+//                     passes over them
 #pragma once
 
 #include <cstdint>
@@ -43,7 +48,8 @@ struct Position {
 
 struct PartitionError {
   TopicPartition partition;
-  std::int64_t position = -1;  // The offset at which the error occurred, or -1 if the position was not known yet.
+  /// The offset at which the error occurred, or -1 if the position was not known yet.
+  std::int64_t position = -1;
   ClientError error;
 };
 
@@ -62,10 +68,11 @@ class Consumer {
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
 
-  /// Reads exactly these partitions from now on. Partitions that were assigned before keep their position, new ones begin where
-  /// offset_reset says unless seek() is called.
+  /// Reads exactly these partitions from now on. Partitions that were assigned before keep their
+  /// position, new ones begin where offset_reset says unless seek() is called.
   void assign(const std::vector<TopicPartition>& partitions);
-  /// Continues at `target`, and drops records that were fetched ahead. Requires: the partition is assigned.
+  /// Continues at `target`, and drops records that were fetched ahead. Requires: the partition is
+  /// assigned.
   void seek(const TopicPartition& partition, Position target);
 
   /// Returns records as soon as there are any. Suspends for at most `wait_max`, and returns no
@@ -78,12 +85,12 @@ class Consumer {
     arrived_.notify_all();
   }
 
-  /// Returns the next offset that poll() will hand out, or nothing while the partition's Position is
-  /// not yet resolved to an offset.
+  /// Returns the next offset that poll() will hand out, or nothing while the partition's Position
+  /// is not yet resolved to an offset.
   /// Requires: the partition is assigned.
   std::optional<std::int64_t> position(const TopicPartition& partition) const;
-  /// Resolves every Position to an offset now. Suspends. Errors: the error of the first partition that
-  /// fails; timed_out; cancelled.
+  /// Resolves every Position to an offset now. Suspends. Errors: the error of the first partition
+  /// that fails; timed_out; cancelled.
   ClientResult<> resolve_positions(Time deadline);
   /// Returns the high watermark from the last fetch response, if there is one. With read_committed,
   /// returns the last stable offset instead.
@@ -91,19 +98,24 @@ class Consumer {
 
   /// Returns the end offsets of partitions, assigned or not. Suspends. Errors: the first
   /// partition's; timed_out; cancelled.
-  ClientResult<std::map<TopicPartition, std::int64_t>> end_offsets(const std::vector<TopicPartition>& partitions, Time deadline);
-  ClientResult<std::map<TopicPartition, std::int64_t>> beginning_offsets(const std::vector<TopicPartition>& partitions,
-                                                                         Time deadline);
-  /// The first record at or after each time (milliseconds since 1970); FoundOffset::offset is -1 where there is none.
-  ClientResult<std::map<TopicPartition, FoundOffset>> offsets_for_times(const std::map<TopicPartition, std::int64_t>& times,
-                                                                        Time deadline);
+  ClientResult<std::map<TopicPartition, std::int64_t>> end_offsets(
+      const std::vector<TopicPartition>& partitions, Time deadline);
+  ClientResult<std::map<TopicPartition, std::int64_t>> beginning_offsets(
+      const std::vector<TopicPartition>& partitions, Time deadline);
+  /// The first record at or after each time (milliseconds since 1970); FoundOffset::offset is -1
+  /// where there is none.
+  ClientResult<std::map<TopicPartition, FoundOffset>> offsets_for_times(
+      const std::map<TopicPartition, std::int64_t>& times, Time deadline);
 
   /// Returns all partitions of a topic. Suspends. Errors: UNKNOWN_TOPIC_OR_PARTITION and others,
   /// which are returned at the deadline.
   ClientResult<std::vector<TopicPartition>> partitions_of(const std::string& topic, Time deadline);
 
-  /// While `allows` returns false, a partition whose leader has changed since its last fetch is not read.
-  void ask_before_new_leader(std::function<bool()> allows) { allows_new_leader_ = std::move(allows); }
+  /// While `allows` returns false, a partition whose leader has changed since its last fetch is not
+  /// read.
+  void ask_before_new_leader(std::function<bool()> allows) {
+    allows_new_leader_ = std::move(allows);
+  }
 
  private:
   struct Partition {
@@ -114,7 +126,8 @@ class Consumer {
     /// the epoch of the record before the position; -1 if none has been read
     std::int32_t last_epoch = -1;
     std::int32_t leader_epoch = -1;  // The leader epoch of the last successful fetch.
-    std::uint64_t assignment = 0;  // A number that changes with each seek, so that responses to older requests can be dropped.
+    // A number that changes with each seek, so that responses to older requests can be dropped.
+    std::uint64_t assignment = 0;
     bool preparing = false;  // Whether a fiber is looking for the leader or resolving `target`.
     FetchedBatches fetched;
     Uuid topic_id;  // The topic id of the fetched batches.
@@ -136,7 +149,8 @@ class Consumer {
     std::int64_t position;
     std::int32_t last_epoch;
     Leader leader;
-    bool from_leader;  // Whether the leader must serve the fetch instead of naming a preferred read replica.
+    // Whether the leader must serve the fetch instead of naming a preferred read replica.
+    bool from_leader;
   };
 
   Polled take(std::size_t records_max);
@@ -147,13 +161,15 @@ class Consumer {
   // consumer_fetch.cc
   Time start_fetches();
   void prepare(const TopicPartition& partition, std::uint64_t assignment);
-  ClientResult<std::int64_t> resolve(const TopicPartition& partition, Position target, Time deadline);
+  ClientResult<std::int64_t> resolve(const TopicPartition& partition, Position target,
+                                     Time deadline);
   void fetch(std::int32_t broker, const std::vector<Asked>& asked);
-  void accept(std::int32_t broker, const Asked& asked, const protocol::FetchResponse::Topic::Partition& said);
+  void accept(std::int32_t broker, const Asked& asked,
+              const protocol::FetchResponse::Topic::Partition& said);
   void accept_divergence(Partition& partition, const TopicPartition& name,
                          const protocol::FetchResponse::Topic::Partition::EpochEndOffset& parts_at);
-  ClientResult<std::map<TopicPartition, std::int64_t>> ends(const std::vector<TopicPartition>& partitions, std::int64_t which,
-                                                            Time deadline);
+  ClientResult<std::map<TopicPartition, std::int64_t>> ends(
+      const std::vector<TopicPartition>& partitions, std::int64_t which, Time deadline);
 
   // Constant after construction.
   Clock& clock_;

@@ -15,14 +15,16 @@ enum class OffsetReset : std::uint8_t { latest, earliest, none };
 
 struct ConsumerConfig {
   ClusterConfig cluster;
-  std::string rack;  // The consumer reads from a replica in this rack if the rack has one (client.rack, KIP-392).
-  OffsetReset offset_reset = OffsetReset::latest;        // auto.offset.reset
-  Isolation isolation = Isolation::read_uncommitted;     // isolation.level
-  std::size_t fetch_bytes_min = 1;                       // fetch.min.bytes
-  std::size_t fetch_bytes_max = 50 << 20;                // fetch.max.bytes
-  std::size_t partition_bytes_max = 1 << 20;             // max.partition.fetch.bytes
-  Duration fetch_wait_max{500ms};                        // fetch.max.wait.ms
-  std::size_t decompressed_batch_bytes_max = 256 << 20;  // The consumer refuses a batch that decompresses to more than this size.
+  /// The consumer reads from a replica in this rack if the rack has one (client.rack, KIP-392).
+  std::string rack;
+  OffsetReset offset_reset = OffsetReset::latest;     // auto.offset.reset
+  Isolation isolation = Isolation::read_uncommitted;  // isolation.level
+  std::size_t fetch_bytes_min = 1;                    // fetch.min.bytes
+  std::size_t fetch_bytes_max = 50 << 20;             // fetch.max.bytes
+  std::size_t partition_bytes_max = 1 << 20;          // max.partition.fetch.bytes
+  Duration fetch_wait_max{500ms};                     // fetch.max.wait.ms
+  /// The consumer refuses a batch that decompresses to more than this size.
+  std::size_t decompressed_batch_bytes_max = 256 << 20;
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate() const;

@@ -1,4 +1,5 @@
-// The fetching half of the consumer: decides which broker to ask for which partitions, and keeps the responses.
+// The fetching half of the consumer: decides which broker to ask for which partitions, and keeps
+// the responses.
 #include <algorithm>
 #include <set>
 
@@ -29,7 +30,9 @@ Time Consumer::start_fetches() {
   const Time now = clock_.now();
   Time next = no_deadline;
   std::map<std::int32_t, std::vector<Asked>> by_broker;
-  std::set<std::int32_t> has_leftovers;  // The brokers with fetched records that poll() has not returned yet. The next fetch from such a broker waits until poll() has returned them all.
+  // The brokers with fetched records that poll() has not returned yet. The next fetch from such a
+  // broker waits until poll() has returned them all.
+  std::set<std::int32_t> has_leftovers;
   for (auto& [name, partition] : partitions_) {
     const bool is_placed = partition.target.has_value() || partition.position >= 0;
     if (!is_placed || partition.preparing || partition.error.has_value()) continue;
@@ -38,26 +41,30 @@ Time Consumer::start_fetches() {
       continue;
     }
     const std::optional<Leader> leader = cluster_.known_leader(name);
-    const bool has_new_leader = leader.has_value() && partition.leader_epoch >= 0 && leader->epoch != partition.leader_epoch;
+    const bool has_new_leader = leader.has_value() && partition.leader_epoch >= 0 &&
+                                leader->epoch != partition.leader_epoch;
     if (has_new_leader && allows_new_leader_ && !allows_new_leader_()) {
       next = std::min(next, after(now, cluster_.retry_delay(1)));
       continue;
     }
 
-    // After a new election the leader is asked first, as it knows whether its log still has the records that were read (KIP-320).
-    // A follower may still have records that it is about to lose.
+    // After a new election the leader is asked first, as it knows whether its log still has the
+    // records that were read (KIP-320). A follower may still have records that it is about to lose.
     if (leader.has_value() && leader->epoch != partition.near_epoch) partition.near_until = {};
-    const std::int32_t broker = partition.near_until > now ? partition.near : leader.value_or(Leader()).broker;
+    const std::int32_t broker =
+        partition.near_until > now ? partition.near : leader.value_or(Leader()).broker;
     if (leader.has_value() && !partition.fetched.empty()) {
       has_leftovers.insert(broker);
     } else if (leader.has_value() && !partition.target.has_value()) {
       if (fetching_.contains(broker)) continue;
-      by_broker[broker].push_back(
-          {name, partition.assignment, partition.position, partition.last_epoch, *leader, partition.far_until > now});
+      by_broker[broker].push_back({name, partition.assignment, partition.position,
+                                   partition.last_epoch, *leader, partition.far_until > now});
     } else if (partition.fetched.empty()) {
       partition.preparing = true;
       tasks_.spawn("consumer.prepare",
-                   [this, partition_name = name, assignment = partition.assignment] { prepare(partition_name, assignment); });
+                   [this, partition_name = name, assignment = partition.assignment] {
+                     prepare(partition_name, assignment);
+                   });
     }
   }
   for (auto& [broker, asked] : by_broker) {
@@ -103,7 +110,8 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   arrived_.notify_all();
 }
 
-ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Position target, Time deadline) {
+ClientResult<std::int64_t> Consumer::resolve(const TopicPartition& name, Position target,
+                                             Time deadline) {
   const auto ask = [&](std::int64_t what) -> ClientResult<std::int64_t> {
     auto found = TRY(list_offsets(cluster_, {{name, what}}, config_.isolation, deadline));
     const ClientResult<FoundOffset>& response = found.at(name);
@@ -140,7 +148,8 @@ ClientResult<> Consumer::resolve_positions(Time deadline) {
 
 void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   FetchRequest request;
-  request.max_wait_ms = static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(config_.fetch_wait_max).count());
+  request.max_wait_ms = static_cast<std::int32_t>(
+      std::chrono::ceil<std::chrono::milliseconds>(config_.fetch_wait_max).count());
   request.min_bytes = static_cast<std::int32_t>(config_.fetch_bytes_min);
   request.max_bytes = static_cast<std::int32_t>(config_.fetch_bytes_max);
   request.isolation_level = static_cast<std::int8_t>(config_.isolation);
@@ -149,7 +158,9 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   for (const Asked& one : asked) {
     if (one.leader.topic_id.is_zero()) options.version_max = last_version_with_names;
     if (one.from_leader)
-      request.rack_id.clear();  // This affects all partitions of the request, but it is harmless to read the other partitions from the leader too.
+      // This affects all partitions of the request, but it is harmless to read the other partitions
+      // from the leader too.
+      request.rack_id.clear();
     if (request.topics.empty() || request.topics.back().topic != one.partition.topic) {
       request.topics.push_back({one.partition.topic, one.leader.topic_id, {}});
     }
@@ -166,7 +177,8 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   if (!response && response.error().is_cancelled()) return;
   const bool refused = response.has_value() && response->error_code != ErrorCode::none;
   if (!response || refused) {
-    const ClientError error = refused ? ClientError(response->error_code, "Fetch") : response.error();
+    const ClientError error =
+        refused ? ClientError(response->error_code, "Fetch") : response.error();
     for (const Asked& one : asked) {
       if (Partition* partition = still_asked(one.partition, one.assignment); partition != nullptr)
         fail(*partition, one.partition, error);
@@ -176,8 +188,8 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   for (const auto& topic : response->responses) {
     for (const auto& said : topic.partitions) {
       const auto one = std::ranges::find_if(asked, [&](const Asked& candidate) {
-        const bool same_topic =
-            topic.topic.empty() ? candidate.leader.topic_id == topic.topic_id : candidate.partition.topic == topic.topic;
+        const bool same_topic = topic.topic.empty() ? candidate.leader.topic_id == topic.topic_id
+                                                    : candidate.partition.topic == topic.topic;
         return same_topic && candidate.partition.partition == said.partition_index;
       });
       if (one != asked.end()) accept(broker, *one, said);
@@ -185,14 +197,19 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
   }
 }
 
-void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchResponse::Topic::Partition& said) {
+void Consumer::accept(std::int32_t broker, const Asked& asked,
+                      const FetchResponse::Topic::Partition& said) {
   Partition* partition = still_asked(asked.partition, asked.assignment);
-  if (partition == nullptr || partition->target.has_value() || partition->position != asked.position) return;
+  if (partition == nullptr || partition->target.has_value() ||
+      partition->position != asked.position)
+    return;
 
   if (said.error_code != ErrorCode::none && broker != asked.leader.broker) {
-    // After any error of a follower, such as an offset that it does not have, the consumer asks the leader.
-    return fail(*partition, asked.partition,
-                ClientError(ErrorCode::offset_not_available, std::string(to_string(said.error_code))));
+    // After any error of a follower, such as an offset that it does not have, the consumer asks the
+    // leader.
+    return fail(
+        *partition, asked.partition,
+        ClientError(ErrorCode::offset_not_available, std::string(to_string(said.error_code))));
   }
 
   if (said.error_code == ErrorCode::none && said.diverging_epoch.epoch >= 0) {
@@ -207,24 +224,30 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
     return;
   }
 
-  if (said.error_code == ErrorCode::offset_out_of_range && config_.offset_reset != OffsetReset::none) {
-    trace_.emit(reset_point, {{"partition", to_string(asked.partition)}, {"position", asked.position}});
+  if (said.error_code == ErrorCode::offset_out_of_range &&
+      config_.offset_reset != OffsetReset::none) {
+    trace_.emit(reset_point,
+                {{"partition", to_string(asked.partition)}, {"position", asked.position}});
     partition->target = reset_position();
     partition->last_epoch = -1;
     return;
   }
   if (said.error_code != ErrorCode::none)
-    return fail(*partition, asked.partition, ClientError(said.error_code, to_string(asked.partition)));
+    return fail(*partition, asked.partition,
+                ClientError(said.error_code, to_string(asked.partition)));
 
-  partition->end = config_.isolation == Isolation::read_committed ? said.last_stable_offset : said.high_watermark;
+  partition->end = config_.isolation == Isolation::read_committed ? said.last_stable_offset
+                                                                  : said.high_watermark;
   std::vector<FetchedBatches::Aborted> aborted;
   if (config_.isolation == Isolation::read_committed && said.aborted_transactions.has_value())
     aborted = *said.aborted_transactions;
-  Result<FetchedBatches> fetched = FetchedBatches::cut(said.records.joined(), asked.position, std::move(aborted));
+  Result<FetchedBatches> fetched =
+      FetchedBatches::cut(said.records.joined(), asked.position, std::move(aborted));
   if (!fetched) {
     // The response is well-formed, but its records are not. A new connection would return the same
     // records.
-    ClientError error(ErrorCode::corrupt_message, to_string(asked.partition) + ": " + to_string(fetched.error()));
+    ClientError error(ErrorCode::corrupt_message,
+                      to_string(asked.partition) + ": " + to_string(fetched.error()));
     return fail(*partition, asked.partition, std::move(error));
   }
 
@@ -240,10 +263,14 @@ void Consumer::accept(std::int32_t broker, const Asked& asked, const FetchRespon
 /// records that replaced the lost records.
 void Consumer::accept_divergence(Partition& partition, const TopicPartition& name,
                                  const FetchResponse::Topic::Partition::EpochEndOffset& parts_at) {
-  trace_.emit(truncated_point, {{"partition", to_string(name)}, {"position", partition.position}, {"end", parts_at.end_offset}});
+  trace_.emit(truncated_point, {{"partition", to_string(name)},
+                                {"position", partition.position},
+                                {"end", parts_at.end_offset}});
   if (config_.offset_reset == OffsetReset::none) {
-    const std::string where = to_string(name) + ": what was read after offset " + std::to_string(parts_at.end_offset);
-    return fail(partition, name, ClientError(ErrorCode::offset_out_of_range, where + " is not in the log any more"));
+    const std::string where =
+        to_string(name) + ": what was read after offset " + std::to_string(parts_at.end_offset);
+    return fail(partition, name,
+                ClientError(ErrorCode::offset_out_of_range, where + " is not in the log any more"));
   }
   partition.position = std::min(partition.position, parts_at.end_offset);
   partition.last_epoch = parts_at.epoch;
@@ -253,7 +280,8 @@ void Consumer::accept_divergence(Partition& partition, const TopicPartition& nam
 /// the next poll.
 void Consumer::fail(Partition& partition, const TopicPartition& name, ClientError error) {
   ++partition.failures;
-  // The Java client pauses before it connects to the same broker again, but not before it fetches from a new leader.
+  // The Java client pauses before it connects to the same broker again, but not before it fetches
+  // from a new leader.
   const bool grows = !config_.cluster.like_java || !error.is_transport();
   partition.not_before = after(clock_.now(), cluster_.retry_delay(grows ? partition.failures : 1));
   partition.fetched = {};
@@ -262,7 +290,9 @@ void Consumer::fail(Partition& partition, const TopicPartition& name, ClientErro
   if (error.wants_metadata()) cluster_.mark_stale(name.topic);
   const bool is_corrupt = error.code == ErrorCode::corrupt_message;
   if (is_corrupt)
-    trace_.emit(corrupt_point, {{"partition", to_string(name)}, {"position", partition.position}, {"error", to_string(error)}});
+    trace_.emit(corrupt_point, {{"partition", to_string(name)},
+                                {"position", partition.position},
+                                {"error", to_string(error)}});
   if (error.retriable() && !is_corrupt) {
     retrying_ = std::move(error);
   } else {

@@ -15,7 +15,8 @@ constexpr std::int16_t abort_marker = 0;
 
 }  // namespace
 
-Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t position, std::vector<Aborted> aborted) {
+Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t position,
+                                           std::vector<Aborted> aborted) {
   FetchedBatches fetched;
   fetched.aborted_ = std::move(aborted);
   std::ranges::sort(fetched.aborted_, std::greater{}, &Aborted::first_offset);
@@ -29,13 +30,15 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
   }
   std::ranges::reverse(fetched.batches_);
   if (batches.rest().size() == records.size() && !records.empty()) {
-    return Error(Errc::too_large, "the response holds no whole batch: raise max.partition.fetch.bytes");
+    return Error(Errc::too_large,
+                 "the response holds no whole batch: raise max.partition.fetch.bytes");
   }
   return fetched;
 }
 
-Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t records_max, std::size_t batch_bytes_max,
-                              std::int64_t& position, std::vector<ConsumerRecord>& out) {
+Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t records_max,
+                              std::size_t batch_bytes_max, std::int64_t& position,
+                              std::vector<ConsumerRecord>& out) {
   std::size_t capacity = records_max;
   for (;;) {
     for (; next_ < unpacked_.size() && capacity > 0; ++next_, --capacity) {
@@ -52,13 +55,16 @@ Result<> FetchedBatches::take(const TopicPartition& partition, std::size_t recor
   }
 }
 
-Result<> FetchedBatches::unpack(const TopicPartition& partition, std::size_t batch_bytes_max, std::int64_t position) {
+Result<> FetchedBatches::unpack(const TopicPartition& partition, std::size_t batch_bytes_max,
+                                std::int64_t position) {
   const protocol::BatchView& batch = batches_.back();
   if (!batch.crc_matches())
-    return Error(Errc::corrupt, "the checksum of the batch at offset " + std::to_string(batch.base_offset()) + " is wrong");
+    return Error(Errc::corrupt, "the checksum of the batch at offset " +
+                                    std::to_string(batch.base_offset()) + " is wrong");
   unpacked_.clear();
   next_ = 0;
-  if (TRY(is_for_the_user(batch))) unpacked_ = TRY(decode_batch(batch, partition, position, batch_bytes_max));
+  if (TRY(is_for_the_user(batch)))
+    unpacked_ = TRY(decode_batch(batch, partition, position, batch_bytes_max));
   unpacked_end_ = batch.next_offset();
   last_epoch_ = batch.partition_leader_epoch();
   return {};
@@ -69,7 +75,8 @@ Result<bool> FetchedBatches::is_for_the_user(const protocol::BatchView& batch) {
     aborting_producers_.insert(aborted_.back().producer_id);
     aborted_.pop_back();
   }
-  if (!batch.is_control()) return !batch.is_transactional() || !aborting_producers_.contains(batch.producer_id());
+  if (!batch.is_control())
+    return !batch.is_transactional() || !aborting_producers_.contains(batch.producer_id());
   for (const protocol::Record& marker : TRY(protocol::read_records(batch))) {
     if (!marker.key.has_value() || marker.key->size() < control_key_bytes)
       return Error(Errc::malformed, "a control record without a type");

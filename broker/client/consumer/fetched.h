@@ -25,7 +25,8 @@ class FetchedBatches {
   FetchedBatches() = default;
   /// Cuts `records` into batches; `position` is the next offset that the user has not seen.
   /// Errors: malformed, unsupported: the boundary between two batches cannot be found.
-  static Result<FetchedBatches> cut(const Slice& records, std::int64_t position, std::vector<Aborted> aborted);
+  static Result<FetchedBatches> cut(const Slice& records, std::int64_t position,
+                                    std::vector<Aborted> aborted);
 
   bool empty() const { return next_ == unpacked_.size() && batches_.empty(); }
   /// Returns the leader epoch of the last data that take() moved the position past, or -1 if there
@@ -36,18 +37,21 @@ class FetchedBatches {
   /// that are not for the user.
   /// Errors: as decode_batch, for the first invalid batch. The records before that batch have been
   /// moved.
-  Result<> take(const TopicPartition& partition, std::size_t records_max, std::size_t batch_bytes_max, std::int64_t& position,
+  Result<> take(const TopicPartition& partition, std::size_t records_max,
+                std::size_t batch_bytes_max, std::int64_t& position,
                 std::vector<ConsumerRecord>& out);
 
  private:
-  Result<> unpack(const TopicPartition& partition, std::size_t batch_bytes_max, std::int64_t position);
+  Result<> unpack(const TopicPartition& partition, std::size_t batch_bytes_max,
+                  std::int64_t position);
   Result<bool> is_for_the_user(const protocol::BatchView& batch);
 
-  std::vector<protocol::BatchView> batches_;  // The batches in descending offset order, so the next batch is at the back.
+  /// The batches in descending offset order, so the next batch is at the back.
+  std::vector<protocol::BatchView> batches_;
   std::vector<ConsumerRecord> unpacked_;  // The records of the last unpacked batch.
-  std::size_t next_ = 0;  // The index of the next record in unpacked_.
-  std::int64_t unpacked_end_ = -1;  // The offset after the last unpacked batch.
-  std::int32_t last_epoch_ = -1;  // The leader epoch of the last unpacked batch.
+  std::size_t next_ = 0;                  // The index of the next record in unpacked_.
+  std::int64_t unpacked_end_ = -1;        // The offset after the last unpacked batch.
+  std::int32_t last_epoch_ = -1;          // The leader epoch of the last unpacked batch.
   /// by first offset, descending; a transaction is taken from the back when it begins
   std::vector<Aborted> aborted_;
   std::set<std::int64_t> aborting_producers_;

@@ -16,26 +16,34 @@
 namespace faultline::client {
 
 enum class GroupProtocol : std::uint8_t {
-  classic,  // At each rebalance, all members give up all partitions, and the group's leader assigns them again.
-  cooperative,  // Members use the classic requests, but give up only the partitions that move (KIP-429).
+  /// At each rebalance, all members give up all partitions, and the group's leader assigns them
+  /// again.
+  classic,
+  /// Members use the classic requests, but give up only the partitions that move (KIP-429).
+  cooperative,
   consumer,  // The coordinator assigns partitions to each member separately (KIP-848).
 };
 
-/// What a member does while its group has no coordinator. The last two imitate other clients, for the simulator's profiles.
+/// What a member does while its group has no coordinator. The last two imitate other clients, for
+/// the simulator's profiles.
 enum class WithoutCoordinator : std::uint8_t {
   reads_on,
-  /// The Java client validates a position after a change of the leader (KIP-320) only while it knows its coordinator.
+  /// The Java client validates a position after a change of the leader (KIP-320) only while it
+  /// knows its coordinator.
   follows_no_new_leader,
-  /// librdkafka gives up its partitions and its member id after session.timeout.ms without a heartbeat's response.
+  /// librdkafka gives up its partitions and its member id after session.timeout.ms without a
+  /// heartbeat's response.
   ends_session,
 };
 
 struct GroupConfig {
-  std::string group_id;                             // group.id
-  std::optional<std::string> instance_id;  // A member with a group.instance.id keeps its partitions across a restart (KIP-345).
+  std::string group_id;  // group.id
+  /// A member with a group.instance.id keeps its partitions across a restart (KIP-345).
+  std::optional<std::string> instance_id;
   GroupProtocol protocol = GroupProtocol::classic;  // group.protocol, partition.assignment.strategy
   std::vector<std::string> topics;
-  Duration rebalance_timeout{5min};  // The time that the group waits for this member to give up partitions (max.poll.interval.ms).
+  /// The time that the group waits for this member to give up partitions (max.poll.interval.ms).
+  Duration rebalance_timeout{5min};
   /// The other half of max.poll.interval.ms: a member that does not poll for this long leaves its
   /// group. If empty, the member stays.
   std::optional<Duration> poll_interval_max;
@@ -45,7 +53,7 @@ struct GroupConfig {
   Duration session_timeout{45s};    // session.timeout.ms
   Duration heartbeat_interval{3s};  // heartbeat.interval.ms
   // The following settings apply only to the consumer protocol.
-  std::optional<std::string> pattern;  // An RE2 regular expression that selects additional topics.
+  std::optional<std::string> pattern;   // An RE2 regular expression that selects additional topics.
   std::optional<std::string> assignor;  // group.remote.assignor
 
   /// Errors: invalid_argument; the detail names the setting.
@@ -74,7 +82,8 @@ Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
   request.group_instance_id = member.instance_id;
   request.generation_id_or_member_epoch = member.generation;
   for (const auto& [partition, offset] : offsets) {
-    if (request.topics.empty() || request.topics.back().name != partition.topic) request.topics.push_back({partition.topic, {}});
+    if (request.topics.empty() || request.topics.back().name != partition.topic)
+      request.topics.push_back({partition.topic, {}});
     request.topics.back().partitions.push_back({partition.partition, offset, -1, ""});
   }
   return request;
@@ -85,7 +94,8 @@ Request commit_request(const MemberIdentity& member, const Offsets& offsets) {
 template <class Topic>
 std::vector<Topic> by_topic(const PartitionSet& partitions) {
   std::map<std::string, std::vector<std::int32_t>> numbers;
-  for (const TopicPartition& partition : partitions) numbers[partition.topic].push_back(partition.partition);
+  for (const TopicPartition& partition : partitions)
+    numbers[partition.topic].push_back(partition.partition);
   std::vector<Topic> topics;
   for (auto& [name, of_topic] : numbers) topics.push_back({name, std::move(of_topic)});
   return topics;

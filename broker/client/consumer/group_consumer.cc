@@ -15,20 +15,24 @@ Result<> GroupConfig::validate() const {
   if (instance_id.has_value() && instance_id->empty())
     return Error(Errc::invalid_argument, "group.instance.id must not be empty");
   if (std::max(group_id.size(), instance_id.value_or("").size()) > INT16_MAX) {
-    return Error(Errc::invalid_argument, "group.id and group.instance.id: expected at most 32767 bytes");
+    return Error(Errc::invalid_argument,
+                 "group.id and group.instance.id: expected at most 32767 bytes");
   }
-  if (topics.empty() && !pattern.has_value()) return Error(Errc::invalid_argument, "a member needs a topic to subscribe to");
+  if (topics.empty() && !pattern.has_value())
+    return Error(Errc::invalid_argument, "a member needs a topic to subscribe to");
   if (protocol != GroupProtocol::consumer && (pattern.has_value() || assignor.has_value())) {
-    return Error(Errc::invalid_argument, "a pattern and group.remote.assignor need group.protocol=consumer");
+    return Error(Errc::invalid_argument,
+                 "a pattern and group.remote.assignor need group.protocol=consumer");
   }
   TRY(require_positive(rebalance_timeout, "max.poll.interval.ms"));
   TRY(require_positive(heartbeat_interval, "heartbeat.interval.ms"));
   if (heartbeat_interval < session_timeout) return {};
-  return Error(Errc::invalid_argument, "heartbeat.interval.ms must be less than session.timeout.ms");
+  return Error(Errc::invalid_argument,
+               "heartbeat.interval.ms must be less than session.timeout.ms");
 }
 
-GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group, GroupHooks hooks,
-                             std::string_view name)
+GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group,
+                             GroupHooks hooks, std::string_view name)
     : cluster_config_(config.cluster),
       config_(std::move(group)),
       hooks_(std::move(hooks)),
@@ -46,26 +50,33 @@ GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, Group
   if (config_.without_coordinator == WithoutCoordinator::follows_no_new_leader)
     consumer_.ask_before_new_leader([this] { return coordinator_.is_known(); });
 
-  tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] { keep_membership(ids); });
-  if (config_.poll_interval_max) watchdog_.spawn("consumer.watchdog", [this] { leave_when_idle(); });
+  tasks_.spawn("consumer.member", [this, ids = env.random.child(name).stream("client.member_id")] {
+    keep_membership(ids);
+  });
+  if (config_.poll_interval_max)
+    watchdog_.spawn("consumer.watchdog", [this] { leave_when_idle(); });
 }
 
 void GroupConsumer::keep_membership(RandomStream ids) {
-  ended_ = config_.protocol == GroupProtocol::consumer ? keep_consumer_membership(parts_, ids) : keep_classic_membership(parts_);
+  ended_ = config_.protocol == GroupProtocol::consumer ? keep_consumer_membership(parts_, ids)
+                                                       : keep_classic_membership(parts_);
   membership_.is_joined = false;
   membership_.lost = true;
   membership_.assign({});
 }
 
 void GroupConsumer::leave_when_idle() {
-  const auto due = [this] { return after(std::min(idle_since_, cluster_.clock().now()), *config_.poll_interval_max); };
+  const auto due = [this] {
+    return after(std::min(idle_since_, cluster_.clock().now()), *config_.poll_interval_max);
+  };
   while (cluster_.clock().now() < due()) {
     if (!sleep_until(due())) return;
   }
   tasks_.cancel();
   tasks_.join();
   ended_ = ClientError(ErrorCode::unknown_member_id, "no poll came within max.poll.interval.ms");
-  static_cast<void>(end_membership(parts_.request_deadline()));  // If this request fails, the membership ends when the session expires.
+  // If this request fails, the membership ends when the session expires.
+  static_cast<void>(end_membership(parts_.request_deadline()));
 }
 
 ClientResult<Polled> GroupConsumer::poll(Duration wait_max, std::size_t records_max) {
@@ -84,15 +95,18 @@ ClientResult<Polled> GroupConsumer::poll_owned(Duration wait_max, std::size_t re
   }
   if (!membership_.settled) return Polled();
   Polled polled = TRY(consumer_.poll(wait_max, records_max));
-  if (membership_.retrying.has_value()) polled.retrying = std::exchange(membership_.retrying, std::nullopt);
+  if (membership_.retrying.has_value())
+    polled.retrying = std::exchange(membership_.retrying, std::nullopt);
   return polled;
 }
 
 void GroupConsumer::follow_assignment() {
   if (membership_.settled) return;
-  if (!membership_.lost && !std::ranges::includes(membership_.assigned, membership_.owned)) hooks_.before_revoking();
+  if (!membership_.lost && !std::ranges::includes(membership_.assigned, membership_.owned))
+    hooks_.before_revoking();
   membership_.owned = membership_.assigned;
-  std::erase_if(placed_, [this](const TopicPartition& partition) { return !owned().contains(partition); });
+  std::erase_if(placed_,
+                [this](const TopicPartition& partition) { return !owned().contains(partition); });
   consumer_.assign({placed_.begin(), placed_.end()});
   membership_.settled = true;
   membership_.lost = false;
@@ -114,7 +128,8 @@ ClientResult<> GroupConsumer::place_new_partitions() {
 Offsets GroupConsumer::positions() const {
   Offsets offsets;
   for (const TopicPartition& partition : placed_) {
-    if (const std::optional<std::int64_t> position = consumer_.position(partition)) offsets[partition] = *position;
+    if (const std::optional<std::int64_t> position = consumer_.position(partition))
+      offsets[partition] = *position;
   }
   return offsets;
 }
@@ -138,8 +153,11 @@ ClientResult<> GroupConsumer::leave(Time deadline) {
 ClientResult<> GroupConsumer::end_membership(Time deadline) {
   if (identity().member_id.empty()) return {};
   const bool is_classic = config_.protocol != GroupProtocol::consumer;
-  const ClientResult<> left = is_classic ? end_classic_membership(parts_, deadline) : end_consumer_membership(parts_, deadline);
-  if (left || left.error().code == ErrorCode::unknown_member_id || left.error().code == ErrorCode::group_id_not_found) return {};
+  const ClientResult<> left = is_classic ? end_classic_membership(parts_, deadline)
+                                         : end_consumer_membership(parts_, deadline);
+  if (left || left.error().code == ErrorCode::unknown_member_id ||
+      left.error().code == ErrorCode::group_id_not_found)
+    return {};
   return left.error();
 }
 
@@ -148,7 +166,8 @@ ClientResult<> GroupConsumer::commit(const Offsets& offsets, Time deadline) {
   bool any_taken = false;
   const auto error_of = [&](const protocol::OffsetCommitResponse& response) {
     for (const auto& topic : response.topics) {
-      for (const auto& partition : topic.partitions) any_taken = any_taken || partition.error_code == ErrorCode::none;
+      for (const auto& partition : topic.partitions)
+        any_taken = any_taken || partition.error_code == ErrorCode::none;
     }
     return FirstPartitionError()(response);
   };
@@ -170,13 +189,16 @@ ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, T
     };
     return response.groups.empty() ? in(response) : in(response.groups.front());
   };
-  const protocol::OffsetFetchResponse response = TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
+  const protocol::OffsetFetchResponse response =
+      TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
 
   Offsets offsets;
-  for (const auto& topic : response.groups.empty() ? response.topics : response.groups.front().topics) {
+  for (const auto& topic :
+       response.groups.empty() ? response.topics : response.groups.front().topics) {
     for (const auto& said : topic.partitions) {
       const TopicPartition partition{topic.name, said.partition_index};
-      if (said.committed_offset >= 0 && partitions.contains(partition)) offsets[partition] = said.committed_offset;
+      if (said.committed_offset >= 0 && partitions.contains(partition))
+        offsets[partition] = said.committed_offset;
     }
   }
   return offsets;

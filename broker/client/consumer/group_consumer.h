@@ -1,4 +1,5 @@
-// GroupConsumer: reads the partitions that its group gives it, and keeps its positions with the group's coordinator.
+// GroupConsumer: reads the partitions that its group gives it, and keeps its positions with the
+// group's coordinator.
 //
 // Partitions change their owner only inside poll() and leave(), which also call the user's hooks.
 // Nothing is committed unless the user asks for it: only the user knows when a record has been
@@ -22,8 +23,8 @@ struct GroupHooks {
   /// GroupConsumer::committed(). May suspend. After a transient error, the next poll() calls it
   /// again.
   std::function<ClientResult<Positions>(const PartitionSet&)> find_positions;
-  /// Partitions are about to go to other members: the last moment to commit their positions. May suspend. It is not called if the
-  /// group has already moved on without this member.
+  /// Partitions are about to go to other members: the last moment to commit their positions. May
+  /// suspend. It is not called if the group has already moved on without this member.
   std::function<void()> before_revoking;
   /// Called after the member has applied an assignment. Does not suspend. May be empty.
   std::function<void()> after_change;
@@ -31,14 +32,16 @@ struct GroupHooks {
 
 class GroupConsumer {
  public:
-  /// Begins to join. Requires: both configurations are valid; `env` outlives this; the node had no other consumer of this `name`.
+  /// Begins to join. Requires: both configurations are valid; `env` outlives this; the node had no
+  /// other consumer of this `name`.
   GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group, GroupHooks hooks,
                 std::string_view name = "member");
   GroupConsumer(const GroupConsumer&) = delete;
   GroupConsumer& operator=(const GroupConsumer&) = delete;
 
   /// Like Consumer::poll(). Returns early when partitions are about to change their owner.
-  /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or INCONSISTENT_GROUP_PROTOCOL;
+  /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or
+  /// INCONSISTENT_GROUP_PROTOCOL;
   ///         UNKNOWN_MEMBER_ID after poll_interval_max; cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
   /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
@@ -57,7 +60,8 @@ class GroupConsumer {
   Consumer& reader() { return consumer_; }
 
   /// Makes only one attempt, since a retry could be reordered with a later commit. Suspends.
-  /// Errors: ILLEGAL_GENERATION, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS: the group has moved on; others.
+  /// Errors: ILLEGAL_GENERATION, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS: the
+  /// group has moved on; others.
   ClientResult<> commit(const Offsets& offsets, Time deadline);
   /// Returns the committed offsets of the given partitions, where the group has one. Suspends, and
   /// also waits for any open transaction that would change one of these offsets (KIP-447).
@@ -81,9 +85,10 @@ class GroupConsumer {
   Consumer consumer_;
   Membership membership_;
   const MemberParts parts_;
-  PartitionSet placed_;  // The partitions that the member owns and is reading.
+  PartitionSet placed_;               // The partitions that the member owns and is reading.
   std::optional<ClientError> ended_;  // The reason why the membership has ended.
-  Time idle_since_ = no_deadline;  // The time when the last poll() returned, or no_deadline during a poll().
+  /// The time when the last poll() returned, or no_deadline during a poll().
+  Time idle_since_ = no_deadline;
   TaskGroup tasks_;
   TaskGroup watchdog_;  // The watchdog is a separate group because it ends `tasks_`.
 };

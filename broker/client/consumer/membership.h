@@ -41,7 +41,9 @@ struct Membership {
   std::function<void()> wake_user;
   // The protocol's fiber writes these fields.
   MemberIdentity identity;
-  bool is_joined = false;  // Whether `assigned` is the group's assignment, rather than the empty set between two generations.
+  /// Whether `assigned` is the group's assignment, rather than the empty set between two
+  /// generations.
+  bool is_joined = false;
   PartitionSet assigned;
   std::optional<ClientError> retrying;  // The error that is being retried, kept for diagnostics.
   // The user's fiber writes these fields.
@@ -73,7 +75,8 @@ struct MemberParts {
       if (done) continue;
       if (!done.error().retriable()) return done.error();
       membership.retrying = done.error();
-      if (const Result<> slept = sleep_until(within(cluster.retry_delay(failures))); !slept) return slept.error();
+      if (const Result<> slept = sleep_until(within(cluster.retry_delay(failures))); !slept)
+        return slept.error();
     }
   }
 };

@@ -30,14 +30,20 @@ PartitionSet partitions_in(const std::vector<ConsumerProtocolTopic>& topics) {
 class ClassicMember {
  public:
   explicit ClassicMember(const MemberParts& parts)
-      : parts_(parts), config_(parts.config), member_(parts.membership), identity_(parts.membership.identity) {}
+      : parts_(parts),
+        config_(parts.config),
+        member_(parts.membership),
+        identity_(parts.membership.identity) {}
 
   ClientResult<> step() {
-    if (must_join_ && config_.protocol == GroupProtocol::classic && std::exchange(member_.is_joined, false)) member_.assign({});
+    if (must_join_ && config_.protocol == GroupProtocol::classic &&
+        std::exchange(member_.is_joined, false))
+      member_.assign({});
     ClientResult<> done = must_join_ && member_.settled ? join() : heartbeat();
     if (done) return done;
     const ErrorCode code = done.error().code;
-    const bool is_out = code == ErrorCode::unknown_member_id || code == ErrorCode::illegal_generation;
+    const bool is_out =
+        code == ErrorCode::unknown_member_id || code == ErrorCode::illegal_generation;
     if (!is_out && code != ErrorCode::rebalance_in_progress) return done;
     must_join_ = true;
     session_end_ = no_deadline;
@@ -52,22 +58,27 @@ class ClassicMember {
       TRY(member_.rest_until(next_heartbeat_));
       return {};
     }
-    const protocol::HeartbeatRequest request{config_.group_id, identity_.generation, identity_.member_id, config_.instance_id};
+    const protocol::HeartbeatRequest request{config_.group_id, identity_.generation,
+                                             identity_.member_id, config_.instance_id};
     const auto response = parts_.coordinator.call(request, {.deadline = session_end_});
     if (response) renew_session();
     if (parts_.cluster.clock().now() >= session_end_)
-      return ClientError(ErrorCode::unknown_member_id, "no heartbeat got a response within session.timeout.ms");
+      return ClientError(ErrorCode::unknown_member_id,
+                         "no heartbeat got a response within session.timeout.ms");
 
-    if (response || !response.error().retriable()) next_heartbeat_ = parts_.within(config_.heartbeat_interval);
+    if (response || !response.error().retriable())
+      next_heartbeat_ = parts_.within(config_.heartbeat_interval);
     if (!response) return response.error();
     if (parts_.cluster.clock().now() >= follow_up_) must_join_ = true;
     // The coordinator of a classic group does not watch topics: the group's leader does.
-    if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_) must_join_ = TRY(count_partitions()) || must_join_;
+    if (!counts_.empty() && parts_.cluster.clock().now() >= next_count_)
+      must_join_ = TRY(count_partitions()) || must_join_;
     return {};
   }
 
   void renew_session() {
-    if (config_.without_coordinator == WithoutCoordinator::ends_session) session_end_ = parts_.within(config_.session_timeout);
+    if (config_.without_coordinator == WithoutCoordinator::ends_session)
+      session_end_ = parts_.within(config_.session_timeout);
   }
 
   CallOptions waiting() const { return {.broker_may_wait = config_.rebalance_timeout}; }
@@ -86,14 +97,16 @@ class ClassicMember {
     request.protocol_type = protocol::consumer_protocol_type;
     const Blob metadata = protocol::encode_subscription(subscription);
     // A member that first gives up all its partitions can use either assignor.
-    if (config_.protocol == GroupProtocol::classic) request.protocols.push_back({std::string(range_assignor), metadata});
+    if (config_.protocol == GroupProtocol::classic)
+      request.protocols.push_back({std::string(range_assignor), metadata});
     request.protocols.push_back({std::string(cooperative_assignor), metadata});
     return request;
   }
 
   ClientResult<> join() {
     const auto error_of = [](const JoinGroupResponse& response) {
-      return response.error_code == ErrorCode::member_id_required ? ErrorCode::none : response.error_code;
+      return response.error_code == ErrorCode::member_id_required ? ErrorCode::none
+                                                                  : response.error_code;
     };
     JoinGroupResponse joined = TRY(parts_.coordinator.call(join_request(), waiting(), error_of));
     identity_.member_id = joined.member_id;
@@ -135,11 +148,16 @@ class ClassicMember {
 
   ClientResult<std::vector<SyncGroupRequest::Assignment>> lead(JoinGroupResponse& joined) {
     // In this order a static member gets the same range after a restart.
-    std::ranges::sort(joined.members, {}, [](const auto& one) { return std::tie(one.group_instance_id, one.member_id); });
+    std::ranges::sort(joined.members, {}, [](const auto& one) {
+      return std::tie(one.group_instance_id, one.member_id);
+    });
     std::vector<Subscriber> subscribers;
     for (const JoinGroupResponse::Member& one : joined.members) {
-      const protocol::ConsumerProtocolSubscription said = TRY(protocol::decode_subscription(one.metadata));
-      subscribers.push_back({{said.topics.begin(), said.topics.end()}, partitions_in(said.owned_partitions), said.generation_id});
+      const protocol::ConsumerProtocolSubscription said =
+          TRY(protocol::decode_subscription(one.metadata));
+      subscribers.push_back({{said.topics.begin(), said.topics.end()},
+                             partitions_in(said.owned_partitions),
+                             said.generation_id});
       for (const std::string& topic : said.topics) counts_.try_emplace(topic);
     }
     TRY(count_partitions());
@@ -152,7 +170,8 @@ class ClassicMember {
     const std::vector<PartitionSet> shares =
         by_range ? assign_ranges(subscribers, counts_) : assign_cooperatively(subscribers, counts_);
     for (std::size_t i = 0; i < shares.size(); ++i) {
-      if (!std::ranges::includes(shares[i], subscribers[i].owned)) follow_up_ = parts_.within(config_.session_timeout);
+      if (!std::ranges::includes(shares[i], subscribers[i].owned))
+        follow_up_ = parts_.within(config_.session_timeout);
       protocol::ConsumerProtocolAssignment assignment;
       assignment.assigned_partitions = by_topic<ConsumerProtocolTopic>(shares[i]);
       assignments.push_back({joined.members[i].member_id, protocol::encode_assignment(assignment)});
@@ -164,7 +183,8 @@ class ClassicMember {
   ClientResult<bool> count_partitions() {
     std::vector<std::string> topics;
     for (const auto& [topic, count] : counts_) topics.push_back(topic);
-    const Metadata metadata = TRY(parts_.cluster.describe(std::move(topics), parts_.request_deadline()));
+    const Metadata metadata =
+        TRY(parts_.cluster.describe(std::move(topics), parts_.request_deadline()));
     const PartitionCounts before = counts_;
     next_count_ = parts_.within(parts_.cluster_config.metadata_age_max);
     for (auto& [topic, count] : counts_) {
@@ -204,7 +224,8 @@ ClientError keep_classic_membership(const MemberParts& parts) {
 ClientResult<> end_classic_membership(const MemberParts& parts, Time deadline) {
   const MemberIdentity& identity = parts.membership.identity;
   if (identity.instance_id.has_value()) return {};
-  const protocol::LeaveGroupRequest request{identity.group_id, identity.member_id, {{identity.member_id, {}, {}}}};
+  const protocol::LeaveGroupRequest request{
+      identity.group_id, identity.member_id, {{identity.member_id, {}, {}}}};
   TRY(parts.coordinator.ask(request, {.deadline = deadline}));
   return {};
 }

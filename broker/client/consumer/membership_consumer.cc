@@ -15,7 +15,8 @@ using protocol::ErrorCode;
 
 constexpr std::int32_t joining_epoch = 0;
 constexpr std::int32_t leaving_epoch = -1;
-constexpr std::int32_t pausing_epoch = -2;  // A static member leaves with this epoch if it will return.
+// A static member leaves with this epoch if it will return.
+constexpr std::int32_t pausing_epoch = -2;
 
 ConsumerGroupHeartbeatRequest heartbeat_of(const MemberIdentity& identity, std::int32_t epoch) {
   ConsumerGroupHeartbeatRequest request;
@@ -28,21 +29,25 @@ ConsumerGroupHeartbeatRequest heartbeat_of(const MemberIdentity& identity, std::
 
 class HeartbeatingMember {
  public:
-  explicit HeartbeatingMember(const MemberParts& parts) : parts_(parts), config_(parts.config), member_(parts.membership) {}
+  explicit HeartbeatingMember(const MemberParts& parts)
+      : parts_(parts), config_(parts.config), member_(parts.membership) {}
 
   ClientResult<> step() {
-    std::erase_if(held_,
-                  [this](const auto& entry) { return !target_.contains(entry.second) && !member_.owned.contains(entry.first); });
+    std::erase_if(held_, [this](const auto& entry) {
+      return !target_.contains(entry.second) && !member_.owned.contains(entry.first);
+    });
     if (reported_ == held_ && parts_.cluster.clock().now() < next_heartbeat_) {
       TRY(member_.rest_until(next_heartbeat_));
       return {};
     }
-    const ClientResult<ConsumerGroupHeartbeatResponse> response = parts_.coordinator.call(request(), {});
+    const ClientResult<ConsumerGroupHeartbeatResponse> response =
+        parts_.coordinator.call(request(), {});
     if (response) return accept(*response);
     reported_.reset();
     const ErrorCode code = response.error().code;
-    const bool is_out =
-        code == ErrorCode::unknown_member_id || code == ErrorCode::fenced_member_epoch || code == ErrorCode::group_id_not_found;
+    const bool is_out = code == ErrorCode::unknown_member_id ||
+                        code == ErrorCode::fenced_member_epoch ||
+                        code == ErrorCode::group_id_not_found;
     if (!is_out || epoch_ == joining_epoch) return response.error();
     epoch_ = joining_epoch;
     target_.clear();
@@ -65,7 +70,8 @@ class HeartbeatingMember {
     if (reported_ == held_ && !must_report_) return request;
     auto& topics = request.topic_partitions.emplace();
     for (const auto& [name, id] : held_) {
-      if (topics.empty() || topics.back().topic_id != id.topic_id) topics.push_back({id.topic_id, {}});
+      if (topics.empty() || topics.back().topic_id != id.topic_id)
+        topics.push_back({id.topic_id, {}});
       topics.back().partitions.push_back(id.partition);
     }
     return request;
@@ -74,7 +80,8 @@ class HeartbeatingMember {
   ClientResult<> accept(const ConsumerGroupHeartbeatResponse& response) {
     reported_ = held_;
     must_report_ = response.assignment.has_value();
-    next_heartbeat_ = parts_.within(std::chrono::milliseconds(std::max(response.heartbeat_interval_ms, 1)));
+    next_heartbeat_ =
+        parts_.within(std::chrono::milliseconds(std::max(response.heartbeat_interval_ms, 1)));
     epoch_ = member_.identity.generation = response.member_epoch;
     if (response.member_id.has_value()) member_.identity.member_id = *response.member_id;
     if (response.assignment.has_value()) {
@@ -106,7 +113,8 @@ class HeartbeatingMember {
       if (entry->second == id) assigned.insert(entry->first);
     }
     const bool was_joined = std::exchange(member_.is_joined, all_known);
-    if (assigned != member_.assigned || was_joined != all_known) member_.assign(std::move(assigned));
+    if (assigned != member_.assigned || was_joined != all_known)
+      member_.assign(std::move(assigned));
     return all_known;
   }
 
@@ -118,8 +126,11 @@ class HeartbeatingMember {
   std::int32_t epoch_ = joining_epoch;
   std::set<TopicIdPartition> target_;  // The partitions that the coordinator has assigned.
   Held held_;  // The partitions that the user owns or may take at any moment.
-  std::optional<Held> reported_;  // The partitions last reported to the coordinator. This has no value after a failed heartbeat.
-  bool must_report_ = false;  // Whether a report is pending. The coordinator may be waiting for a partition that the user never took.
+  // The partitions last reported to the coordinator. This has no value after a failed heartbeat.
+  std::optional<Held> reported_;
+  // Whether a report is pending. The coordinator may be waiting for a partition that the user never
+  // took.
+  bool must_report_ = false;
   std::map<Uuid, std::string> names_;
   Time next_heartbeat_{};
 };

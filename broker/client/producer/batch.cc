@@ -24,7 +24,8 @@ std::optional<Bytes> view(const std::optional<Slice>& slice) {
 // Returns the sequence number of the record at `offset`.
 std::int32_t sequence_at(const protocol::BatchView& batch, std::int64_t offset) {
   if (!batch.has_producer_id()) return -1;
-  const std::uint64_t index = static_cast<std::uint64_t>(offset) - static_cast<std::uint64_t>(batch.base_offset());
+  const std::uint64_t index =
+      static_cast<std::uint64_t>(offset) - static_cast<std::uint64_t>(batch.base_offset());
   return sequence_after(batch.base_sequence(), index);
 }
 
@@ -41,8 +42,8 @@ std::size_t estimated_bytes(const ProducerRecord& record) {
   return bytes;
 }
 
-Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number,
-                           bool transactional) {
+Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec,
+                           const BatchNumber& number, bool transactional) {
   ENSURE(!records.empty());
   protocol::BatchOptions options;
   options.codec = codec;
@@ -58,17 +59,20 @@ Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Co
   return std::move(builder).build();
 }
 
-Result<std::vector<ConsumerRecord>> decode_batch(const protocol::BatchView& batch, const TopicPartition& partition,
+Result<std::vector<ConsumerRecord>> decode_batch(const protocol::BatchView& batch,
+                                                 const TopicPartition& partition,
                                                  std::int64_t from_offset, std::size_t bytes_max) {
   std::vector<ConsumerRecord> records;
   protocol::RecordIterator iterator = TRY(protocol::RecordIterator::open(batch, bytes_max));
   const bool append_time = batch.timestamp_type() == protocol::TimestampType::log_append_time;
   // A batch may claim more records than its bytes can hold.
-  records.reserve(std::min(static_cast<std::size_t>(batch.count()), batch.records().size() / protocol::record_bytes_min));
+  records.reserve(std::min(static_cast<std::size_t>(batch.count()),
+                           batch.records().size() / protocol::record_bytes_min));
   for (protocol::Record next; TRY(iterator.next(next));) {
     if (next.offset < from_offset) continue;
-    records.push_back({partition, next.offset, next.timestamp, append_time, batch.partition_leader_epoch(), std::move(next.key),
-                       std::move(next.value), std::move(next.headers), batch.producer_id(), batch.producer_epoch(),
+    records.push_back({partition, next.offset, next.timestamp, append_time,
+                       batch.partition_leader_epoch(), std::move(next.key), std::move(next.value),
+                       std::move(next.headers), batch.producer_id(), batch.producer_epoch(),
                        sequence_at(batch, next.offset), /*topic_id=*/{}});
   }
   return records;

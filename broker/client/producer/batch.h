@@ -29,15 +29,17 @@ struct BatchNumber {
 /// Encodes all of `records`, in order, as one batch. Requires: there is at least one record, and
 /// each has a timestamp.
 /// Errors: as protocol::compress.
-Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec, const BatchNumber& number = {},
-                           bool transactional = false);
+Result<Slice> encode_batch(std::span<const ProducerRecord> records, protocol::Codec codec,
+                           const BatchNumber& number = {}, bool transactional = false);
 
 /// Returns the records of `batch` from `from_offset` on. They share memory with the batch or with
 /// its decompression buffer.
 ///
 /// Requires: the checksum was verified.
-/// Errors:   malformed or too_large if the records do not parse or are more than `bytes_max` when decompressed; unsupported.
-Result<std::vector<ConsumerRecord>> decode_batch(const protocol::BatchView& batch, const TopicPartition& partition,
+/// Errors:   malformed or too_large if the records do not parse or are more than `bytes_max` when
+///           decompressed; unsupported.
+Result<std::vector<ConsumerRecord>> decode_batch(const protocol::BatchView& batch,
+                                                 const TopicPartition& partition,
                                                  std::int64_t from_offset, std::size_t bytes_max);
 
 }  // namespace faultline::client

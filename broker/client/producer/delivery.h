@@ -18,7 +18,8 @@ struct Acknowledgement {
   /// the record's timestamp, or the broker's if the topic uses append time
   std::int64_t timestamp_ms = -1;
   std::uint32_t attempts = 1;
-  /// An earlier attempt may have been appended as well: the record may be there twice. Its copies are in `partition`.
+  /// An earlier attempt may have been appended as well: the record may be there twice. Its copies
+  /// are in `partition`.
   bool maybe_duplicated = false;
 };
 
@@ -41,8 +42,10 @@ class Delivery {
   /// Errors: the record's error; timed_out or cancelled if the wait itself fails (indefinite, since
   /// the record is still in flight).
   ClientResult<Acknowledgement> wait(Time deadline = no_deadline) const {
-    const std::shared_ptr<BatchOutcome> outcome = outcome_;  // Copy the pointer, because this Delivery may be destroyed during the wait.
-    if (Result<> waited = outcome->done.wait(deadline); !waited) return ClientError(waited.error()).indefinite_if(true);
+    // Copy the pointer, because this Delivery may be destroyed during the wait.
+    const std::shared_ptr<BatchOutcome> outcome = outcome_;
+    if (Result<> waited = outcome->done.wait(deadline); !waited)
+      return ClientError(waited.error()).indefinite_if(true);
     return result();
   }
 

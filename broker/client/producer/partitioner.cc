@@ -6,7 +6,8 @@
 
 namespace faultline::client {
 
-std::int32_t StickyPartitioner::next(const std::string& topic, const TopicMetadata& metadata, std::size_t bytes) {
+std::int32_t StickyPartitioner::next(const std::string& topic, const TopicMetadata& metadata,
+                                     std::size_t bytes) {
   ENSURE(!metadata.partitions.empty());
   Turn& turn = turns_[topic];
   const auto current = metadata.partitions.find(turn.partition);

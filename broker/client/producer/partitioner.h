@@ -17,7 +17,8 @@ namespace faultline::client {
 
 class StickyPartitioner {
  public:
-  StickyPartitioner(RandomStream random, std::size_t bytes_per_turn) : random_(random), bytes_per_turn_(bytes_per_turn) {}
+  StickyPartitioner(RandomStream random, std::size_t bytes_per_turn)
+      : random_(random), bytes_per_turn_(bytes_per_turn) {}
 
   /// Returns the partition for a record of size `bytes` without a key. Skips leaderless partitions
   /// if any partition has a leader.

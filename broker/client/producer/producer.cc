@@ -12,19 +12,23 @@ using protocol::ErrorCode;
 Result<> ProducerConfig::validate() const {
   TRY(cluster.validate());
   if (acks < -1 || acks > 1) return Error(Errc::invalid_argument, "acks: expected 0, 1 or -1");
-  if (batch_bytes == 0) return Error(Errc::invalid_argument, "batch.size must be greater than zero");
+  if (batch_bytes == 0)
+    return Error(Errc::invalid_argument, "batch.size must be greater than zero");
   if (idempotence.value_or(false) && (acks != -1 || retries == 0)) {
     return Error(Errc::invalid_argument, "enable.idempotence needs acks=all and retries");
   }
   if (linger < 0ns) return Error(Errc::invalid_argument, "linger.ms must not be negative");
   if (request_bytes_max == 0 || request_bytes_max > INT32_MAX)
     return Error(Errc::invalid_argument, "max.request.size: expected 1 to 2147483647");
-  if (buffer_bytes < request_bytes_max) return Error(Errc::invalid_argument, "buffer.memory must be at least max.request.size");
+  if (buffer_bytes < request_bytes_max)
+    return Error(Errc::invalid_argument, "buffer.memory must be at least max.request.size");
   if (requests_in_flight_max == 0)
-    return Error(Errc::invalid_argument, "max.in.flight.requests.per.connection must be greater than zero");
+    return Error(Errc::invalid_argument,
+                 "max.in.flight.requests.per.connection must be greater than zero");
   TRY(require_positive(block_max, "max.block.ms"));
   if (delivery_timeout < linger + cluster.connection.request_timeout) {
-    return Error(Errc::invalid_argument, "delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
+    return Error(Errc::invalid_argument,
+                 "delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
   }
   return {};
 }
@@ -50,12 +54,14 @@ ClientResult<Delivery> Producer::send(ProducerRecord record) {
   if (closed_) return Error(Errc::closed, "the producer is closed");
   const std::size_t bytes = estimated_bytes(record);
   if (bytes > config_.request_bytes_max) {
-    return ClientError(ErrorCode::message_too_large, std::to_string(bytes) + " bytes are more than max.request.size");
+    return ClientError(ErrorCode::message_too_large,
+                       std::to_string(bytes) + " bytes are more than max.request.size");
   }
   const Time deadline = after(clock_.now(), config_.block_max);
   const std::int32_t partition = TRY(choose_partition(record, bytes, deadline));
   if (Result<> acquired = buffer_memory_.acquire(bytes, deadline); !acquired) {
-    if (acquired.error() == Errc::timed_out) return Error(Errc::resource_exhausted, "buffer.memory is full");
+    if (acquired.error() == Errc::timed_out)
+      return Error(Errc::resource_exhausted, "buffer.memory is full");
     return acquired.error();
   }
   if (closed_) {
@@ -70,16 +76,19 @@ ClientResult<Acknowledgement> Producer::send_and_wait(ProducerRecord record) {
   return delivery.wait();
 }
 
-ClientResult<std::int32_t> Producer::choose_partition(const ProducerRecord& record, std::size_t bytes, Time deadline) {
+ClientResult<std::int32_t> Producer::choose_partition(const ProducerRecord& record,
+                                                      std::size_t bytes, Time deadline) {
   std::int32_t count = TRY(cluster_.partition_count(record.topic, deadline));
   if (record.partition.has_value()) {
-    if (*record.partition < 0) return ClientError(ErrorCode::invalid_request, "a negative partition");
+    if (*record.partition < 0)
+      return ClientError(ErrorCode::invalid_request, "a negative partition");
     if (*record.partition >= count) {
       // The topic may have new partitions that this client does not know about yet.
       cluster_.mark_stale(record.topic);
       count = TRY(cluster_.partition_count(record.topic, deadline));
       if (*record.partition >= count) {
-        return ClientError(ErrorCode::unknown_topic_or_partition, record.topic + "-" + std::to_string(*record.partition));
+        return ClientError(ErrorCode::unknown_topic_or_partition,
+                           record.topic + "-" + std::to_string(*record.partition));
       }
     }
     return *record.partition;

@@ -1,20 +1,26 @@
-// Producer: groups records into batches by partition, and sends these until they are acknowledged or their time is up.
+// Producer: groups records into batches by partition, and sends these until they are acknowledged
+// or their time is up.
 //
-//   order        Records of a partition are appended in the order of send(), under retries too. Up to five numbered batches of a
-//                partition are on their way at a time, in order, to one leader; a broker refuses a batch if it lacks the one
-//                before it, and refused batches are sent again one by one. A partition whose batches are not numbered has one on
-//                its way.
-//   retries      A batch is sent again after a broken connection, a missing response or an error that passes, until
-//                delivery_timeout or `retries`. Batches are numbered, so that brokers know one that comes again (idempotence,
-//                KIP-98). Without that an attempt whose outcome is unknown may have been appended, and a retry then appends
-//                again: Acknowledgement::maybe_duplicated says when that can have happened.
-//   numbers      Each partition is numbered on its own, under an epoch of its own. A batch that is given up with an unknown
-//                outcome may still arrive, so the next one begins a new epoch, which fences it (KIP-360). A batch gets a new
-//                number only if it is certainly in no log. After the last of 32768 epochs comes a new producer id, which fences
-//                nothing.
-//   errors       A record that failed has a definite error only if none of its attempts can have been appended.
-//   like_java    Batches follow each other without waiting, numbered or not. One without a number that has failed goes to the
-//                front of its queue, so that retries reorder. After a gap even a batch that may be in a log gets a new epoch.
+//   order        Records of a partition are appended in the order of send(), under retries too. Up
+//                to five numbered batches of a partition are on their way at a time, in order, to
+//                one leader; a broker refuses a batch if it lacks the one before it, and refused
+//                batches are sent again one by one. A partition whose batches are not numbered has
+//                one on its way.
+//   retries      A batch is sent again after a broken connection, a missing response or an error
+//                that passes, until delivery_timeout or `retries`. Batches are numbered, so that
+//                brokers know one that comes again (idempotence, KIP-98). Without that an attempt
+//                whose outcome is unknown may have been appended, and a retry then appends again:
+//                Acknowledgement::maybe_duplicated says when that can have happened.
+//   numbers      Each partition is numbered on its own, under an epoch of its own. A batch that is
+//                given up with an unknown outcome may still arrive, so the next one begins a new
+//                epoch, which fences it (KIP-360). A batch gets a new number only if it is
+//                certainly in no log. After the last of 32768 epochs comes a new producer id, which
+//                fences nothing.
+//   errors       A record that failed has a definite error only if none of its attempts can have
+//                been appended.
+//   like_java    Batches follow each other without waiting, numbered or not. One without a number
+//                that has failed goes to the front of its queue, so that retries reorder. After a
+//                gap even a batch that may be in a log gets a new epoch.
 //   back-pressure send() waits while buffer_bytes are taken by records that are not settled yet.
 #pragma once
 
@@ -46,15 +52,17 @@ class Producer {
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Hands a record over. Suspends until the topic is known and the buffer has space, block_max at most.
-  /// Errors: all definite. MESSAGE_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, ...; resource_exhausted (the buffer is full); closed;
-  /// cancelled.
+  /// Hands a record over. Suspends until the topic is known and the buffer has space, block_max at
+  /// most.
+  /// Errors: all definite. MESSAGE_TOO_LARGE, UNKNOWN_TOPIC_OR_PARTITION, ...; resource_exhausted
+  /// (the buffer is full); closed; cancelled.
   ClientResult<Delivery> send(ProducerRecord record);
 
   /// Calls send() and waits for the outcome.
   ClientResult<Acknowledgement> send_and_wait(ProducerRecord record);
 
-  /// Sends without lingering, and waits until all earlier records are acknowledged or have failed. Suspends.
+  /// Sends without lingering, and waits until all earlier records are acknowledged or have failed.
+  /// Suspends.
   /// Errors: timed_out, cancelled.
   ClientResult<> flush(Time deadline);
 
@@ -85,9 +93,9 @@ class Producer {
     Time expires{};
     bool sealed = false;
     bool in_flight = false;
-    Leader sent_to;  // The leader to which the batch was last sent.
+    Leader sent_to;                     // The leader to which the batch was last sent.
     std::optional<BatchNumber> number;  // The batch gets its number when it is sent.
-    std::uint64_t position = 0;  // The batch's position among the queue's numbered batches.
+    std::uint64_t position = 0;         // The batch's position among the queue's numbered batches.
     /// made for the first attempt, and reused for retries under the same number
     std::optional<Slice> encoded;
     std::uint32_t attempts = 0;
@@ -99,10 +107,10 @@ class Producer {
   struct Queue {
     TopicPartition partition;
     std::deque<std::shared_ptr<Batch>> batches;  // The batches that have no final result yet.
-    bool asking = false;  // Whether a fiber is looking for the leader.
-    std::optional<BatchNumber> numbering;  // The number for the next batch.
+    bool asking = false;                         // Whether a fiber is looking for the leader.
+    std::optional<BatchNumber> numbering;        // The number for the next batch.
     std::optional<Leader> known_by;  // The leader that has acknowledged a batch of this epoch.
-    Time known_at{};  // The time when the leader `known_by` last acknowledged a batch.
+    Time known_at{};             // The time when the leader `known_by` last acknowledged a batch.
     std::uint64_t numbered = 0;  // The count of batches that have been numbered.
     /// position of the queue's last sent batch among all batches of the producer; 0: none yet
     std::uint64_t sent = 0;
@@ -117,13 +125,15 @@ class Producer {
     std::size_t bytes = 0;
   };
 
-  ClientResult<std::int32_t> choose_partition(const ProducerRecord& record, std::size_t bytes, Time deadline);
+  ClientResult<std::int32_t> choose_partition(const ProducerRecord& record, std::size_t bytes,
+                                              Time deadline);
   Delivery append(ProducerRecord record, std::int32_t partition, std::size_t bytes);
 
   // producer_sender.cc
   void run_sender();
   Time dispatch();
-  enum class Sends : std::uint8_t { first, following };  // Selects which batches of each partition to send.
+  /// Selects which batches of each partition to send.
+  enum class Sends : std::uint8_t { first, following };
   std::vector<Addressed> ready_batches(Sends which, Time now, Time& next);
   bool send_some(Sends which, Time now, Time& next);
   std::shared_ptr<Batch> next_batch(const Queue& queue, Time now, Time& next) const;
@@ -134,7 +144,8 @@ class Producer {
   protocol::ProduceRequest encode(const Request& request);
   void settle(const Request& request, const protocol::ProduceResponse& response);
   void settle(Queue& queue, Batch& batch, ClientError error);
-  void acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset, std::int64_t append_time_ms);
+  void acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
+                   std::int64_t append_time_ms);
   void finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> result);
   void fail_everything(const Error& error);
 
@@ -156,7 +167,8 @@ class Producer {
   StickyPartitioner sticky_;
   Semaphore buffer_memory_;
   std::map<TopicPartition, Queue> queues_;
-  std::map<std::int32_t, std::uint32_t> in_flight_;  // The number of requests in flight to each broker.
+  /// The number of requests in flight to each broker.
+  std::map<std::int32_t, std::uint32_t> in_flight_;
   std::uint64_t batches_sent_ = 0;
   std::optional<std::int64_t> producer_id_;
   std::optional<Transaction> transaction_;

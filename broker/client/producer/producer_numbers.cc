@@ -11,24 +11,29 @@ using protocol::ErrorCode;
 
 /// Returns whether the queue's next batch can be numbered. If not, requests a producer id.
 bool Producer::can_number(Queue& queue) {
-  if (!queue.numbering.has_value() && transaction_.has_value()) queue.numbering = transaction_->epoch;
+  if (!queue.numbering.has_value() && transaction_.has_value())
+    queue.numbering = transaction_->epoch;
   if (queue.numbering.has_value()) return true;
   if (producer_id_.has_value()) {
     queue.numbering = BatchNumber{*producer_id_, 0, 0};
     return true;
   }
-  if (!std::exchange(asking_producer_id_, true)) tasks_.spawn("producer.id", [this] { ask_producer_id(); });
+  if (!std::exchange(asking_producer_id_, true))
+    tasks_.spawn("producer.id", [this] { ask_producer_id(); });
   return false;
 }
 
 /// Gives the batch the next number, unless the batch may already be in a log under its current
 /// number.
 void Producer::number(Queue& queue, Batch& batch) const {
-  if (batch.number.has_value() && (batch.maybe_appended || batch.number->same_epoch(*queue.numbering))) return;
+  if (batch.number.has_value() &&
+      (batch.maybe_appended || batch.number->same_epoch(*queue.numbering)))
+    return;
   batch.number = *queue.numbering;
   batch.position = queue.numbered++;
   batch.encoded.reset();
-  queue.numbering->base_sequence = sequence_after(queue.numbering->base_sequence, batch.records.size());
+  queue.numbering->base_sequence =
+      sequence_after(queue.numbering->base_sequence, batch.records.size());
 }
 
 /// Suspends until the producer has an id or has permanently failed to get one. On failure, the
@@ -37,10 +42,14 @@ void Producer::ask_producer_id() {
   protocol::InitProducerIdRequest request;
   request.transaction_timeout_ms = INT32_MAX;  // There is no transaction.
   const Time deadline = after(clock_.now(), config_.delivery_timeout);
-  std::optional<std::int32_t> asked;  // Ask the brokers in turn, because a broker without a connection to the controller may have no ids left.
+  // Ask the brokers in turn, because a broker without a connection to the controller may have no
+  // ids left.
+  std::optional<std::int32_t> asked;
   const auto attempt = [&]() -> ClientResult<std::int64_t> {
-    const protocol::InitProducerIdResponse response = TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
-    if (response.error_code != ErrorCode::none) return ClientError(response.error_code, "InitProducerId");
+    const protocol::InitProducerIdResponse response =
+        TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
+    if (response.error_code != ErrorCode::none)
+      return ClientError(response.error_code, "InitProducerId");
     return response.producer_id;
   };
   const ClientResult<std::int64_t> id = cluster_.retrying(deadline, attempt);
@@ -76,7 +85,8 @@ void Producer::ask_producer_id() {
 /// as long as one request may take. After that time, the batch's outcome is unknown. (Kafka's own
 /// client uses a new epoch in this case too, and may write the batch twice.)
 bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) {
-  const bool gap = error.code == ErrorCode::out_of_order_sequence_number || error.code == ErrorCode::unknown_producer_id;
+  const bool gap = error.code == ErrorCode::out_of_order_sequence_number ||
+                   error.code == ErrorCode::unknown_producer_id;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   if (!batch.number.has_value() || !(gap || fenced)) return error.retriable();
 
@@ -91,7 +101,8 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
   if (may_renumber) batch.number.reset();
   if (batch.maybe_appended && !may_renumber) {
     cluster_.mark_stale(queue.partition.topic);
-    if (!batch.gap_deadline) batch.gap_deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
+    if (!batch.gap_deadline)
+      batch.gap_deadline = after(clock_.now(), config_.cluster.connection.request_timeout);
     return clock_.now() < *batch.gap_deadline;
   }
 
@@ -105,7 +116,9 @@ bool Producer::goes_again(Queue& queue, Batch& batch, const ClientError& error) 
 /// sequence is broken.
 void Producer::numbers_left_over(Queue& queue, const Batch& batch, const ClientError& error) {
   if (transaction_.has_value()) return transaction_->fail(error);
-  if (!batch.number.has_value() || !queue.numbering.has_value() || !batch.number->same_epoch(*queue.numbering)) return;
+  if (!batch.number.has_value() || !queue.numbering.has_value() ||
+      !batch.number->same_epoch(*queue.numbering))
+    return;
   const bool fenced = error.code == ErrorCode::invalid_producer_epoch;
   const bool was_last = batch.position + 1 == queue.numbered;
   if (error.definite && !fenced && was_last) {

@@ -37,10 +37,12 @@ Time Producer::dispatch() {
   const Time now = clock_.now();
   Time next = no_deadline;
   for (auto& [partition, queue] : queues_) {
-    while (!queue.batches.empty() && !queue.batches.front()->in_flight && queue.batches.front()->expires <= now) {
+    while (!queue.batches.empty() && !queue.batches.front()->in_flight &&
+           queue.batches.front()->expires <= now) {
       Batch& late = *queue.batches.front();
       finish(queue, late,
-             ClientError(Error(Errc::timed_out, "delivery.timeout.ms has passed")).indefinite_if(late.maybe_appended));
+             ClientError(Error(Errc::timed_out, "delivery.timeout.ms has passed"))
+                 .indefinite_if(late.maybe_appended));
     }
   }
   // The first batch of every partition is sent before any later batch. Otherwise a few partitions
@@ -61,7 +63,9 @@ std::vector<Producer::Addressed> Producer::ready_batches(Sends which, Time now, 
     if (batch == nullptr || (batch == queue.batches.front()) != (which == Sends::first)) continue;
     ready.push_back({&queue, std::move(batch)});
   }
-  std::ranges::sort(ready, {}, [](const Addressed& one) { return std::tie(one.queue->sent, one.queue->partition); });
+  std::ranges::sort(ready, {}, [](const Addressed& one) {
+    return std::tie(one.queue->sent, one.queue->partition);
+  });
   return ready;
 }
 
@@ -108,8 +112,10 @@ bool Producer::send_some(Sends which, Time now, Time& next) {
 /// Returns the first batch that is not in flight, if that batch is due. Otherwise lowers `next` to
 /// the time to check again. A batch that still has room keeps growing while earlier batches are in
 /// flight, so that the batch size grows with the load.
-std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time now, Time& next) const {
-  const auto found = std::ranges::find_if(queue.batches, [](const auto& batch) { return !batch->in_flight; });
+std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time now,
+                                                      Time& next) const {
+  const auto found =
+      std::ranges::find_if(queue.batches, [](const auto& batch) { return !batch->in_flight; });
   if (found == queue.batches.end()) return nullptr;
   const Batch& batch = **found;
   Time ready_at = batch.not_before;
@@ -121,7 +127,8 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
     next = std::min(next, ready_at);
     return nullptr;
   }
-  if (is_first) next = std::min(next, batch.expires);  // A later batch is checked once the batches before it have a final result.
+  // A later batch is checked once the batches before it have a final result.
+  if (is_first) next = std::min(next, batch.expires);
   return *found;
 }
 
@@ -131,12 +138,15 @@ std::shared_ptr<Producer::Batch> Producer::next_batch(const Queue& queue, Time n
 /// batch that already has a number is also sent alone, because other batches may follow it.
 bool Producer::may_follow(const Queue& queue, const Batch& batch, const Leader& leader) const {
   if (config_.cluster.like_java && !config_.idempotent()) return true;
-  if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value()) return false;
+  if (!config_.idempotent() || !queue.numbering.has_value() || batch.number.has_value())
+    return false;
   const Batch& oldest = *queue.batches.front();
-  const bool known = queue.known_by == leader && clock_.now() < after(queue.known_at, brokers_remember_for);
+  const bool known =
+      queue.known_by == leader && clock_.now() < after(queue.known_at, brokers_remember_for);
   if (!known || queue.numbered - oldest.position >= batches_known_again) return false;
   return std::ranges::all_of(queue.batches, [&](const auto& other) {
-    return !other->in_flight || (other->number->same_epoch(*queue.numbering) && other->sent_to == leader);
+    return !other->in_flight ||
+           (other->number->same_epoch(*queue.numbering) && other->sent_to == leader);
   });
 }
 
@@ -148,13 +158,17 @@ void Producer::find_leader(Queue& queue) {
   if (!leader && leader.error().is_cancelled()) return;
   const bool for_good = !leader && !leader.error().retriable();
   const bool on_its_way = !queue.batches.empty() && queue.batches.front()->in_flight;
-  if (for_good && on_its_way) return;  // The remaining batches are checked when the batch in flight has a result.
-  if (for_good && !queue.batches.empty()) settle(queue, *queue.batches.front(), std::move(leader).error());
+  // The remaining batches are checked when the batch in flight has a result.
+  if (for_good && on_its_way) return;
+  if (for_good && !queue.batches.empty())
+    settle(queue, *queue.batches.front(), std::move(leader).error());
   changed_.notify_all();
 }
 
 void Producer::launch(Request request) {
-  std::ranges::sort(request.batches, {}, [](const Addressed& one) -> const TopicPartition& { return one.queue->partition; });
+  std::ranges::sort(request.batches, {}, [](const Addressed& one) -> const TopicPartition& {
+    return one.queue->partition;
+  });
   ++in_flight_[request.broker];
   tasks_.spawn("producer.request", [this, request = std::move(request)] { send_request(request); });
 }
@@ -164,14 +178,17 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
   if (transaction_.has_value()) message.transactional_id = transaction_->id;
   message.acks = config_.acks;
   message.timeout_ms = static_cast<std::int32_t>(std::min<std::int64_t>(
-      std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout).count(), INT32_MAX));
+      std::chrono::ceil<std::chrono::milliseconds>(config_.cluster.connection.request_timeout)
+          .count(),
+      INT32_MAX));
 
   // The batches are in partition order, so the batches of one topic are adjacent.
   for (const auto& [queue, batch] : request.batches) {
     if (!batch->in_flight) continue;  // The batch failed before this fiber ran.
     if (!batch->encoded.has_value()) {
       Result<Slice> encoded =
-          encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()), transaction_.has_value());
+          encode_batch(batch->records, config_.compression, batch->number.value_or(BatchNumber()),
+                       transaction_.has_value());
       if (!encoded) {
         settle(*queue, *batch, std::move(encoded).error());
         continue;
@@ -183,7 +200,8 @@ protocol::ProduceRequest Producer::encode(const Request& request) {
     if (message.topic_data.empty() || message.topic_data.back().name != queue->partition.topic) {
       message.topic_data.push_back({queue->partition.topic, {}});
     }
-    message.topic_data.back().partition_data.push_back({queue->partition.partition, *batch->encoded});
+    message.topic_data.back().partition_data.push_back(
+        {queue->partition.partition, *batch->encoded});
   }
   return message;
 }
@@ -201,11 +219,14 @@ void Producer::send_request(const Request& request) {
   if (message.topic_data.empty()) {
     // No batch could be encoded, and all have failed.
   } else if (config_.acks == 0) {
-    ClientResult<> sent = cluster_.send_only(request.broker, message, {deadline, protocol::last_produce_version_by_name});
+    ClientResult<> sent = cluster_.send_only(request.broker, message,
+                                             {deadline, protocol::last_produce_version_by_name});
     if (!sent) error = std::move(sent).error();
   } else {
-    const protocol::Version version = transaction_ ? transaction_->produce_version_max : protocol::last_produce_version_by_name;
-    ClientResult<protocol::ProduceResponse> responded = cluster_.call(request.broker, message, {deadline, version});
+    const protocol::Version version =
+        transaction_ ? transaction_->produce_version_max : protocol::last_produce_version_by_name;
+    ClientResult<protocol::ProduceResponse> responded =
+        cluster_.call(request.broker, message, {deadline, version});
     if (responded) {
       response = *std::move(responded);
     } else {
@@ -222,7 +243,9 @@ void Producer::send_request(const Request& request) {
       acknowledge(*queue, *batch, -1, -1);
     } else {
       settle(*queue, *batch,
-             ClientError(Error(Errc::malformed, "the response leaves out " + to_string(queue->partition))).indefinite_if(true));
+             ClientError(
+                 Error(Errc::malformed, "the response leaves out " + to_string(queue->partition)))
+                 .indefinite_if(true));
     }
   }
 
@@ -235,12 +258,14 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
     for (const auto& said : topic.partition_responses) {
       const auto found = std::ranges::find_if(request.batches, [&](const Addressed& sent) {
         const TopicPartition& partition = sent.queue->partition;
-        return sent.batch->in_flight && partition.partition == said.index && partition.topic == topic.name;
+        return sent.batch->in_flight && partition.partition == said.index &&
+               partition.topic == topic.name;
       });
       if (found == request.batches.end()) continue;
 
       // Older brokers remember a duplicate without its offset. Such a duplicate counts as appended.
-      if (said.error_code == ErrorCode::none || said.error_code == ErrorCode::duplicate_sequence_number) {
+      if (said.error_code == ErrorCode::none ||
+          said.error_code == ErrorCode::duplicate_sequence_number) {
         acknowledge(*found->queue, *found->batch, said.base_offset, said.log_append_time_ms);
         continue;
       }
@@ -248,7 +273,8 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
       std::string detail = to_string(found->queue->partition);
       if (said.error_message.has_value()) detail += ": " + *said.error_message;
       settle(*found->queue, *found->batch,
-             ClientError(said.error_code, std::move(detail)).indefinite_if(append_may_have_happened(said.error_code)));
+             ClientError(said.error_code, std::move(detail))
+                 .indefinite_if(append_may_have_happened(said.error_code)));
     }
   }
 }
@@ -264,13 +290,16 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   if (error.wants_metadata()) cluster_.mark_stale(queue.partition.topic);
 
   const Time again = after(clock_.now(), cluster_.retry_delay(batch.attempts));
-  const bool gives_up = !goes_again(queue, batch, error) || batch.attempts > config_.retries || again >= batch.expires;
-  trace_.emit(gives_up ? failed_point : retry_point,
-              {{"partition", to_string(queue.partition)}, {"attempts", batch.attempts}, {"error", to_string(error)}});
+  const bool gives_up = !goes_again(queue, batch, error) || batch.attempts > config_.retries ||
+                        again >= batch.expires;
+  trace_.emit(gives_up ? failed_point : retry_point, {{"partition", to_string(queue.partition)},
+                                                      {"attempts", batch.attempts},
+                                                      {"error", to_string(error)}});
   if (gives_up) return finish(queue, batch, std::move(error).indefinite_if(batch.maybe_appended));
 
   if (config_.cluster.like_java && !config_.idempotent()) {
-    const auto iterator = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
+    const auto iterator = std::ranges::find_if(
+        queue.batches, [&](const auto& other) { return other.get() == &batch; });
     std::rotate(queue.batches.begin(), iterator, iterator + 1);
   }
   // Only the first batch needs a delay: the later batches wait for it anyway.
@@ -278,9 +307,11 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   changed_.notify_all();
 }
 
-void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset, std::int64_t append_time_ms) {
+void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
+                           std::int64_t append_time_ms) {
   batch.in_flight = false;
-  const bool in_epoch = batch.number && queue.numbering && batch.number->same_epoch(*queue.numbering);
+  const bool in_epoch =
+      batch.number && queue.numbering && batch.number->same_epoch(*queue.numbering);
   if (in_epoch) {
     queue.known_by = batch.sent_to;
     queue.known_at = clock_.now();
@@ -292,7 +323,8 @@ void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
 }
 
 void Producer::finish(Queue& queue, Batch& batch, ClientResult<Acknowledgement> result) {
-  const auto iterator = std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
+  const auto iterator =
+      std::ranges::find_if(queue.batches, [&](const auto& other) { return other.get() == &batch; });
   ENSURE(iterator != queue.batches.end());
   const std::shared_ptr<Batch> kept = std::move(*iterator);
   queue.batches.erase(iterator);

@@ -24,7 +24,8 @@ constexpr protocol::Version end_of_version_1 = 4;
 
 ErrorCode error_of_added(const protocol::AddPartitionsToTxnResponse& response) {
   const auto& topics = response.results_by_topic_v3_and_below;
-  if (topics.empty() || topics.front().results_by_partition.empty()) return ErrorCode::unknown_server_error;
+  if (topics.empty() || topics.front().results_by_partition.empty())
+    return ErrorCode::unknown_server_error;
   return topics.front().results_by_partition.front().partition_error_code;
 }
 
@@ -34,25 +35,29 @@ Result<> TransactionConfig::validate(const ProducerConfig& producer) const {
   if (transactional_id.empty() || transactional_id.size() > INT16_MAX) {
     return Error(Errc::invalid_argument, "transactional.id: expected 1 to 32767 bytes");
   }
-  if (!producer.idempotent()) return Error(Errc::invalid_argument, "transactional.id needs acks=all and enable.idempotence");
+  if (!producer.idempotent())
+    return Error(Errc::invalid_argument, "transactional.id needs acks=all and enable.idempotence");
   if (version.has_value() && version != 1 && version != 2)
     return Error(Errc::invalid_argument, "transaction.version: expected 1 or 2");
   return require_positive(timeout, "transaction.timeout.ms");
 }
 
-TransactionalProducer::TransactionalProducer(const Env& env, const ProducerConfig& producer, TransactionConfig config,
-                                             std::string_view name)
+TransactionalProducer::TransactionalProducer(const Env& env, const ProducerConfig& producer,
+                                             TransactionConfig config, std::string_view name)
     : config_(std::move(config)),
       producer_(env, producer, name),
-      transaction_(producer_.transaction_.emplace(Producer::Transaction{config_.transactional_id, {}, highest_version, {}})),
+      transaction_(producer_.transaction_.emplace(
+          Producer::Transaction{config_.transactional_id, {}, highest_version, {}})),
       coordinator_(producer_.cluster_, CoordinatorKind::transaction, config_.transactional_id) {
   ENSURE(config_.validate(producer).has_value());
 }
 
 /// Calls Coordinator::ask() for a request of the open transaction.
 template <class Request, class ErrorOf>
-ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordinator, const Request& request,
-                                                             const CallOptions& options, ErrorOf error_of) {
+ClientResult<ResponseTo<Request>> TransactionalProducer::ask(Coordinator& coordinator,
+                                                             const Request& request,
+                                                             const CallOptions& options,
+                                                             ErrorOf error_of) {
   ClientResult<ResponseTo<Request>> outcome = producer_.cluster_.retrying(options.deadline, [&] {
     ClientResult<ResponseTo<Request>> response = coordinator.call(request, options, error_of);
     const bool may_arrive_late = version_ == 1 && !response && !response.error().definite;
@@ -67,26 +72,31 @@ ClientResult<> TransactionalProducer::init(Time deadline) {
   state_ = State::without_epoch;
   TRY(producer_.flush(deadline));
   version_ = config_.version.has_value() ? *config_.version : TRY(version_of_cluster(deadline));
-  transaction_.produce_version_max = version_ == 1 ? produce_of_version_1 : protocol::last_produce_version_by_name;
+  transaction_.produce_version_max =
+      version_ == 1 ? produce_of_version_1 : protocol::last_produce_version_by_name;
   return ask_for_epoch({}, deadline);
 }
 
 ClientResult<std::int16_t> TransactionalProducer::version_of_cluster(Time deadline) {
   Cluster& cluster = producer_.cluster_;
   const protocol::ApiVersionsRequest request{software_name, software_version};
-  const auto response = TRY(cluster.retrying(deadline, [&] { return cluster.call_any(request, {.deadline = deadline}); }));
+  const auto response = TRY(cluster.retrying(
+      deadline, [&] { return cluster.call_any(request, {.deadline = deadline}); }));
   const bool has_2 = std::ranges::any_of(response.finalized_features, [](const auto& feature) {
     return feature.name == "transaction.version" && feature.max_version_level >= 2;
   });
   return static_cast<std::int16_t>(has_2 ? 2 : 1);
 }
 
-/// With an `expected` epoch the coordinator refuses if another producer has taken the id over (KIP-360).
+/// With an `expected` epoch the coordinator refuses if another producer has taken the id over
+/// (KIP-360).
 ClientResult<> TransactionalProducer::ask_for_epoch(const BatchNumber& expected, Time deadline) {
   state_ = State::without_epoch;
-  const protocol::InitProducerIdRequest request{config_.transactional_id, wire_milliseconds(config_.timeout),
+  const protocol::InitProducerIdRequest request{config_.transactional_id,
+                                                wire_milliseconds(config_.timeout),
                                                 expected.producer_id, expected.producer_epoch};
-  const protocol::InitProducerIdResponse response = TRY(coordinator_.ask(request, {.deadline = deadline}));
+  const protocol::InitProducerIdResponse response =
+      TRY(coordinator_.ask(request, {.deadline = deadline}));
   producer_.use_epoch({response.producer_id, response.producer_epoch, 0});
   needs_epoch_ = false;
   state_ = State::ready;
@@ -126,11 +136,13 @@ ClientResult<> TransactionalProducer::add(const TopicPartition& partition, Time 
   request.v3_and_below_producer_id = transaction_.epoch.producer_id;
   request.v3_and_below_producer_epoch = transaction_.epoch.producer_epoch;
   request.v3_and_below_topics.push_back({partition.topic, {partition.partition}});
-  TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = add_partitions_of_version_1}, error_of_added));
+  TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = add_partitions_of_version_1},
+          error_of_added));
   return {};
 }
 
-ClientResult<> TransactionalProducer::send_offsets(const MemberIdentity& member, const Offsets& offsets, Time deadline) {
+ClientResult<> TransactionalProducer::send_offsets(const MemberIdentity& member,
+                                                   const Offsets& offsets, Time deadline) {
   ENSURE(state_ == State::open);
   if (transaction_.failure.has_value()) return *transaction_.failure;
   if (offsets.empty()) return {};
@@ -142,8 +154,8 @@ ClientResult<> TransactionalProducer::send_offsets(const MemberIdentity& member,
   request.producer_epoch = transaction_.epoch.producer_epoch;
 
   if (version_ == 1) {
-    const protocol::AddOffsetsToTxnRequest adding{request.transactional_id, request.producer_id, request.producer_epoch,
-                                                  request.group_id};
+    const protocol::AddOffsetsToTxnRequest adding{request.transactional_id, request.producer_id,
+                                                  request.producer_epoch, request.group_id};
     TRY(ask(coordinator_, adding, {.deadline = deadline}));
   }
 
@@ -179,8 +191,10 @@ ClientResult<> TransactionalProducer::end(bool commits, Time deadline) {
   state_ = State::without_epoch;
   if (!is_empty_) {
     const BatchNumber epoch = transaction_.epoch;
-    const protocol::EndTxnRequest request{config_.transactional_id, epoch.producer_id, epoch.producer_epoch, commits};
-    const auto response = TRY(ask(coordinator_, request, {.deadline = deadline, .version_max = limit(end_of_version_1)}));
+    const protocol::EndTxnRequest request{config_.transactional_id, epoch.producer_id,
+                                          epoch.producer_epoch, commits};
+    const auto response = TRY(
+        ask(coordinator_, request, {.deadline = deadline, .version_max = limit(end_of_version_1)}));
     reachable(probes::transaction_ended);
     const BatchNumber next{response.producer_id, response.producer_epoch, 0};
     if (next.producer_id != protocol::no_producer_id && !next.same_epoch(epoch)) {

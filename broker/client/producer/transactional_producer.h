@@ -1,11 +1,14 @@
-// TransactionalProducer: writes records, and a group's offsets, so that readers of committed data get all of them or none.
+// TransactionalProducer: writes records, and a group's offsets, so that readers of committed data
+// get all of them or none.
 //
-//   version 1   the producer adds each partition to the transaction before it writes there. The epoch stays (KIP-98)
-//   version 2   the partition's leader does that, and each transaction ends with a new epoch (KIP-890)
+//   version 1   the producer adds each partition to the transaction before it writes there. The
+//               epoch stays (KIP-98)
+//   version 2   the partition's leader does that, and each transaction ends with a new epoch
+//               (KIP-890)
 //
-// Under version 1 brokers cannot tell a delayed request of one transaction from a request of the next (KAFKA-17754). So after a
-// request whose outcome is not known, this producer asks for a new epoch before it begins another transaction. With
-// `like_java` it goes on in the same epoch.
+// Under version 1 brokers cannot tell a delayed request of one transaction from a request of the
+// next (KAFKA-17754). So after a request whose outcome is not known, this producer asks for a new
+// epoch before it begins another transaction. With `like_java` it goes on in the same epoch.
 //
 // After an error inside a transaction, call abort(). If abort() or commit() fails, only init()
 // helps: it ends the open transaction, and fences every other producer of the transactional id.
@@ -23,9 +26,11 @@
 namespace faultline::client {
 
 struct TransactionConfig {
-  std::string transactional_id;         // transactional.id
-  Duration timeout{60s};  // The coordinator aborts a transaction that takes longer than this (transaction.timeout.ms).
-  std::optional<std::int16_t> version;  // The transaction version, 1 or 2. The default is the cluster's transaction.version feature.
+  std::string transactional_id;  // transactional.id
+  /// The coordinator aborts a transaction that takes longer than this (transaction.timeout.ms).
+  Duration timeout{60s};
+  /// The transaction version, 1 or 2. The default is the cluster's transaction.version feature.
+  std::optional<std::int16_t> version;
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate(const ProducerConfig& producer) const;
@@ -64,14 +69,16 @@ class TransactionalProducer {
   enum class State : std::uint8_t { without_epoch, ready, open };
 
   template <class Request, class ErrorOf = TopLevelError>
-  ClientResult<ResponseTo<Request>> ask(Coordinator& coordinator, const Request& request, const CallOptions& options,
-                                        ErrorOf error_of = {});
+  ClientResult<ResponseTo<Request>> ask(Coordinator& coordinator, const Request& request,
+                                        const CallOptions& options, ErrorOf error_of = {});
   ClientResult<std::int16_t> version_of_cluster(Time deadline);
   ClientResult<> ask_for_epoch(const BatchNumber& expected, Time deadline);
   ClientResult<Delivery> add_and_send(ProducerRecord record);
   ClientResult<> add(const TopicPartition& partition, Time deadline);
   ClientResult<> end(bool commits, Time deadline);
-  protocol::Version limit(protocol::Version of_version_1) const { return version_ == 1 ? of_version_1 : highest_version; }
+  protocol::Version limit(protocol::Version of_version_1) const {
+    return version_ == 1 ? of_version_1 : highest_version;
+  }
 
   // Constant after construction.
   const TransactionConfig config_;

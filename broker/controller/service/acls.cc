@@ -9,10 +9,12 @@ protocol::CreateAclsResponse ControllerService::handle(const protocol::CreateAcl
   const auto create = [&](Controller& controller) {
     protocol::CreateAclsResponse response;
     for (const auto& creation : request.creations)
-      set_outcome(response.results.emplace_back(), controller.create_acl(acl::binding_in(creation, creation)));
+      set_outcome(response.results.emplace_back(),
+                  controller.create_acl(acl::binding_in(creation, creation)));
     return response;
   };
-  return decided(deadline_in(default_timeout_ms), create, [&](const ApiError& why) { return refused(request, why); });
+  return decided(deadline_in(default_timeout_ms), create,
+                 [&](const ApiError& why) { return refused(request, why); });
 }
 
 protocol::DeleteAclsResponse ControllerService::handle(const protocol::DeleteAclsRequest& request) {
@@ -31,7 +33,8 @@ protocol::DeleteAclsResponse ControllerService::handle(const protocol::DeleteAcl
     }
     return response;
   };
-  return decided(deadline_in(default_timeout_ms), remove, [&](const ApiError& why) { return refused(request, why); });
+  return decided(deadline_in(default_timeout_ms), remove,
+                 [&](const ApiError& why) { return refused(request, why); });
 }
 
 }  // namespace faultline::control

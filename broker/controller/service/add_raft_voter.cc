@@ -18,10 +18,12 @@ Outcome<raft::Voter> parse(const AddRaftVoterRequest& request, const std::string
   if (request.voter_id < 0 || request.voter_directory_id.is_zero()) {
     return ApiError(ErrorCode::invalid_request, "a voter has an id and a directory");
   }
-  if (request.listeners.empty()) return ApiError(ErrorCode::invalid_request, "a voter listens somewhere");
+  if (request.listeners.empty())
+    return ApiError(ErrorCode::invalid_request, "a voter listens somewhere");
   const auto& listener = request.listeners.front();
-  return raft::Voter{{raft::NodeId(request.voter_id), quorum::wire::directory_of(request.voter_directory_id)},
-                     to_string(Endpoint{listener.host, listener.port})};
+  return raft::Voter{
+      {raft::NodeId(request.voter_id), quorum::wire::directory_of(request.voter_directory_id)},
+      to_string(Endpoint{listener.host, listener.port})};
 }
 
 }  // namespace

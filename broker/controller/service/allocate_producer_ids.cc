@@ -5,7 +5,8 @@
 
 namespace faultline::control {
 
-protocol::AllocateProducerIdsResponse ControllerService::handle(const protocol::AllocateProducerIdsRequest& request) {
+protocol::AllocateProducerIdsResponse ControllerService::handle(
+    const protocol::AllocateProducerIdsRequest& request) {
   return decided(
       deadline_in(default_timeout_ms),
       [&](Controller& controller) {

@@ -7,7 +7,8 @@
 
 namespace faultline::control {
 
-protocol::AlterClientQuotasResponse ControllerService::handle(const protocol::AlterClientQuotasRequest& request) {
+protocol::AlterClientQuotasResponse ControllerService::handle(
+    const protocol::AlterClientQuotasRequest& request) {
   using Entry = protocol::AlterClientQuotasRequest::Entry;
   const auto respond = [&](const auto& outcome_of) {
     protocol::AlterClientQuotasResponse response;
@@ -22,7 +23,8 @@ protocol::AlterClientQuotasResponse ControllerService::handle(const protocol::Al
   const auto decide = [&](Controller& controller) {
     std::map<metadata::QuotaEntity, int, metadata::QuotaEntityOrder> times_named;
     for (const Entry& entry : request.entries) {
-      if (const Outcome<metadata::QuotaEntity> entity = quota::parse_entity(entry.entity)) ++times_named[*entity];
+      if (const Outcome<metadata::QuotaEntity> entity = quota::parse_entity(entry.entity))
+        ++times_named[*entity];
     }
     return respond([&](const Entry& entry) -> Outcome<> {
       std::vector<metadata::ClientQuotaRecord> changes = TRY(quota::parse_changes(entry));
@@ -32,8 +34,9 @@ protocol::AlterClientQuotasResponse ControllerService::handle(const protocol::Al
     });
   };
 
-  return decided(deadline_in(default_timeout_ms), decide,
-                 [&](const ApiError& why) { return respond([&](const Entry&) { return Outcome<>(why); }); });
+  return decided(deadline_in(default_timeout_ms), decide, [&](const ApiError& why) {
+    return respond([&](const Entry&) { return Outcome<>(why); });
+  });
 }
 
 }  // namespace faultline::control

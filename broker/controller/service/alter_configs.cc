@@ -12,13 +12,17 @@ namespace {
 using protocol::AlterConfigsRequest;
 using protocol::AlterConfigsResponse;
 
-Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& resource, bool validate_only) {
+Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& resource,
+                bool validate_only) {
   const metadata::ConfigScope scope = TRY(scope_of(resource.resource_type));
   TRY(check_keys_differ(resource.configs));
   std::vector<controller::ConfigEdit> edits;
-  for (const auto& [key, value] : controller.image().config(scope, resource.resource_name)) edits.push_back({key, std::nullopt});
+  for (const auto& [key, value] : controller.image().config(scope, resource.resource_name))
+    edits.push_back({key, std::nullopt});
   for (const auto& config : resource.configs) {
-    if (!config.value) return ApiError(ErrorCode::invalid_request, "null value for configuration key " + config.name);
+    if (!config.value)
+      return ApiError(ErrorCode::invalid_request,
+                      "null value for configuration key " + config.name);
     edits.push_back({config.name, plain_value(*config.value)});
   }
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
@@ -30,8 +34,9 @@ AlterConfigsResponse ControllerService::handle(const AlterConfigsRequest& reques
   return decided(
       deadline_in(default_timeout_ms),
       [&](Controller& controller) {
-        return alter_resources<AlterConfigsResponse>(
-            request, [&](const auto& resource) { return alter(controller, resource, request.validate_only); });
+        return alter_resources<AlterConfigsResponse>(request, [&](const auto& resource) {
+          return alter(controller, resource, request.validate_only);
+        });
       },
       [&](const ApiError& why) { return refuse_resources<AlterConfigsResponse>(request, why); });
 }

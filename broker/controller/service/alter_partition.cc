@@ -11,8 +11,10 @@ using protocol::AlterPartitionRequest;
 using protocol::AlterPartitionResponse;
 using protocol::LeaderRecoveryState;
 
-controller::AlterPartition parse(const AlterPartitionRequest& request, const AlterPartitionRequest::Topic& topic,
-                                 const AlterPartitionRequest::Topic::Partition& wanted, const metadata::ClusterImage& image) {
+controller::AlterPartition parse(const AlterPartitionRequest& request,
+                                 const AlterPartitionRequest::Topic& topic,
+                                 const AlterPartitionRequest::Topic::Partition& wanted,
+                                 const metadata::ClusterImage& image) {
   controller::AlterPartition change;
   change.leader = request.broker_id;
   change.leader_broker_epoch = request.broker_epoch;
@@ -30,20 +32,23 @@ controller::AlterPartition parse(const AlterPartitionRequest& request, const Alt
   constexpr std::int64_t unchecked = -1;
   for (const auto& member : wanted.new_isr_with_epochs) {
     const bool named = member.broker_epoch != unchecked;
-    change.isr.push_back({member.broker_id, named ? member.broker_epoch : present_epoch(member.broker_id)});
+    change.isr.push_back(
+        {member.broker_id, named ? member.broker_epoch : present_epoch(member.broker_id)});
   }
   for (const std::int32_t id : wanted.new_isr) change.isr.push_back({id, present_epoch(id)});
   return change;
 }
 
-void alter(Controller& controller, const controller::AlterPartition& change, AlterPartitionResponse::Topic::Partition& response) {
+void alter(Controller& controller, const controller::AlterPartition& change,
+           AlterPartitionResponse::Topic::Partition& response) {
   const Outcome<metadata::PartitionRecord> changed = controller.alter_partition(change);
   set_outcome(response, changed);
   if (!changed) return;
   response.leader_id = changed->leader;
   response.leader_epoch = changed->leader_epoch;
   response.isr = changed->isr;
-  response.leader_recovery_state = changed->recovering ? LeaderRecoveryState::recovering : LeaderRecoveryState::recovered;
+  response.leader_recovery_state =
+      changed->recovering ? LeaderRecoveryState::recovering : LeaderRecoveryState::recovered;
   response.partition_epoch = changed->partition_epoch;
   response.min_insync_replicas = controller.min_insync_replicas(changed->topic_id);
 }
@@ -56,7 +61,8 @@ AlterPartitionResponse refused(ErrorCode code) {
 
 AlterPartitionResponse decide(Controller& controller, const AlterPartitionRequest& request) {
   const metadata::BrokerRecord* sender = controller.image().broker(request.broker_id);
-  if (sender == nullptr || sender->broker_epoch != request.broker_epoch) return refused(ErrorCode::stale_broker_epoch);
+  if (sender == nullptr || sender->broker_epoch != request.broker_epoch)
+    return refused(ErrorCode::stale_broker_epoch);
   AlterPartitionResponse response;
   for (const auto& topic : request.topics) {
     auto& responses = response.topics.emplace_back();
@@ -74,7 +80,8 @@ AlterPartitionResponse decide(Controller& controller, const AlterPartitionReques
 
 AlterPartitionResponse ControllerService::handle(const AlterPartitionRequest& request) {
   return decided(
-      deadline_in(default_timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(default_timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [](const ApiError&) { return refused(ErrorCode::not_controller); });
 }
 

@@ -12,18 +12,24 @@ using protocol::AlterPartitionReassignmentsRequest;
 using protocol::AlterPartitionReassignmentsResponse;
 using Topic = AlterPartitionReassignmentsRequest::Topic;
 
-Outcome<> reassign(Controller& controller, const std::string& topic, const Topic::Partition& wanted, bool may_resize) {
+Outcome<> reassign(Controller& controller, const std::string& topic, const Topic::Partition& wanted,
+                   bool may_resize) {
   const metadata::TopicImage* known = controller.image().topic(topic);
-  if (known == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
-  const metadata::PartitionRecord* partition = controller.image().partition(known->id, wanted.partition_index);
+  if (known == nullptr)
+    return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  const metadata::PartitionRecord* partition =
+      controller.image().partition(known->id, wanted.partition_index);
   const bool must_keep_size = !may_resize && partition != nullptr && wanted.replicas;
-  if (must_keep_size && wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
-    return ApiError(ErrorCode::invalid_replication_factor, "the request does not allow another replication factor");
+  if (must_keep_size &&
+      wanted.replicas->size() != controller::replicas_before_move(*partition).size()) {
+    return ApiError(ErrorCode::invalid_replication_factor,
+                    "the request does not allow another replication factor");
   }
   return controller.reassign({known->id, wanted.partition_index}, wanted.replicas);
 }
 
-AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPartitionReassignmentsRequest& request) {
+AlterPartitionReassignmentsResponse decide(Controller& controller,
+                                           const AlterPartitionReassignmentsRequest& request) {
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   for (const Topic& topic : request.topics) {
@@ -32,7 +38,8 @@ AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPa
     for (const Topic::Partition& partition : topic.partitions) {
       auto& result = responses.partitions.emplace_back();
       result.partition_index = partition.partition_index;
-      set_outcome(result, reassign(controller, topic.name, partition, request.allow_replication_factor_change));
+      set_outcome(result, reassign(controller, topic.name, partition,
+                                   request.allow_replication_factor_change));
     }
   }
   return response;
@@ -40,9 +47,11 @@ AlterPartitionReassignmentsResponse decide(Controller& controller, const AlterPa
 
 }  // namespace
 
-AlterPartitionReassignmentsResponse ControllerService::handle(const AlterPartitionReassignmentsRequest& request) {
+AlterPartitionReassignmentsResponse ControllerService::handle(
+    const AlterPartitionReassignmentsRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [](const ApiError& why) {
         AlterPartitionReassignmentsResponse response;
         set_outcome(response, Outcome<>(why));

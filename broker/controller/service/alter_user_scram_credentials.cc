@@ -8,12 +8,15 @@
 
 namespace faultline::control {
 
-protocol::AlterUserScramCredentialsResponse ControllerService::handle(const protocol::AlterUserScramCredentialsRequest& request) {
+protocol::AlterUserScramCredentialsResponse ControllerService::handle(
+    const protocol::AlterUserScramCredentialsRequest& request) {
   using Changes = std::vector<controller::CredentialChange>;
   std::map<std::string, Changes> by_user;
-  for (const auto& deletion : request.deletions) by_user[deletion.name].push_back({deletion.name, deletion.mechanism, true});
+  for (const auto& deletion : request.deletions)
+    by_user[deletion.name].push_back({deletion.name, deletion.mechanism, true});
   for (const auto& set : request.upsertions)
-    by_user[set.name].push_back({set.name, set.mechanism, false, set.iterations, set.salt, set.salted_password});
+    by_user[set.name].push_back(
+        {set.name, set.mechanism, false, set.iterations, set.salt, set.salted_password});
 
   const auto respond = [&](const auto& outcome_of) {
     protocol::AlterUserScramCredentialsResponse response;
@@ -27,7 +30,9 @@ protocol::AlterUserScramCredentialsResponse ControllerService::handle(const prot
 
   return decided(
       deadline_in(0),
-      [&](Controller& controller) { return respond([&](const Changes& changes) { return controller.alter_user(changes); }); },
+      [&](Controller& controller) {
+        return respond([&](const Changes& changes) { return controller.alter_user(changes); });
+      },
       [&](const ApiError& why) { return respond([&](const Changes&) { return Outcome<>(why); }); });
 }
 

@@ -35,9 +35,11 @@ bool changes_nothing(const BrokerHeartbeatResponse& response) {
 void report_log_ends(Controller& controller, const BrokerHeartbeatRequest& request) {
   for (const auto& end : request.log_ends) {
     controller::LogState log{.end = {end.leader_epoch, end.end_offset}, .torn = end.torn};
-    if (end.former_end_offset >= 0) log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
+    if (end.former_end_offset >= 0)
+      log.former_end = controller::LogEnd{end.former_leader_epoch, end.former_end_offset};
     // A report for a topic that has since been deleted needs no response.
-    static_cast<void>(controller.report_log_end({request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
+    static_cast<void>(controller.report_log_end(
+        {request.broker_id, request.broker_epoch, {end.topic_id, end.partition}, log}));
   }
 }
 
@@ -49,7 +51,8 @@ BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& 
       [&](Controller& controller) {
         BrokerHeartbeatResponse response;
         report_log_ends(controller, request);
-        const Outcome<controller::HeartbeatResult> result = controller.heartbeat(env_.clock.now(), parse(request));
+        const Outcome<controller::HeartbeatResult> result =
+            controller.heartbeat(env_.clock.now(), parse(request));
         set_outcome(response, result);
         if (!result) return response;
 
@@ -66,7 +69,9 @@ BrokerHeartbeatResponse ControllerService::handle(const BrokerHeartbeatRequest& 
         response.error_code = ErrorCode::not_controller;
         return response;
       },
-      [](const BrokerHeartbeatResponse& response) { return changes_nothing(response) ? Knowledge::own : Knowledge::current; });
+      [](const BrokerHeartbeatResponse& response) {
+        return changes_nothing(response) ? Knowledge::own : Knowledge::current;
+      });
 }
 
 }  // namespace faultline::control

@@ -14,7 +14,8 @@ using protocol::BrokerRegistrationResponse;
 
 Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request) {
   constexpr std::int16_t plaintext = 0;  // org.apache.kafka.common.security.auth.SecurityProtocol
-  if (request.is_migrating_zk_broker) return ApiError(ErrorCode::invalid_registration, "there is no ZooKeeper here");
+  if (request.is_migrating_zk_broker)
+    return ApiError(ErrorCode::invalid_registration, "there is no ZooKeeper here");
 
   controller::Registration registration;
   registration.broker_id = request.broker_id;
@@ -26,16 +27,20 @@ Outcome<controller::Registration> parse(const BrokerRegistrationRequest& request
 
   for (const auto& listener : request.listeners) {
     if (listener.security_protocol != plaintext) {
-      return ApiError(ErrorCode::invalid_registration, fmt::format("listener {} is not a plain one", listener.name));
+      return ApiError(ErrorCode::invalid_registration,
+                      fmt::format("listener {} is not a plain one", listener.name));
     }
     registration.endpoints.push_back({listener.name, listener.host, listener.port});
   }
-  if (registration.endpoints.empty()) return ApiError(ErrorCode::invalid_registration, "a broker listens somewhere");
+  if (registration.endpoints.empty())
+    return ApiError(ErrorCode::invalid_registration, "a broker listens somewhere");
 
   for (const auto& feature : request.features) {
-    registration.features.push_back({feature.name, feature.min_supported_version, feature.max_supported_version});
+    registration.features.push_back(
+        {feature.name, feature.min_supported_version, feature.max_supported_version});
   }
-  for (const auto& log : request.damaged) registration.damaged.push_back({log.topic_id, log.partition});
+  for (const auto& log : request.damaged)
+    registration.damaged.push_back({log.topic_id, log.partition});
   for (const auto& log : request.torn) registration.torn.push_back({log.topic_id, log.partition});
   registration.all_torn = request.all_torn;
   return registration;

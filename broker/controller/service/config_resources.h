@@ -13,7 +13,8 @@ namespace faultline::control {
 inline Outcome<metadata::ConfigScope> scope_of(std::int8_t resource_type) {
   const auto scope = static_cast<metadata::ConfigScope>(resource_type);
   using metadata::ConfigScope;
-  if (scope == ConfigScope::topic || scope == ConfigScope::broker || scope == ConfigScope::group) return scope;
+  if (scope == ConfigScope::topic || scope == ConfigScope::broker || scope == ConfigScope::group)
+    return scope;
   return ApiError(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
 }
 
@@ -22,7 +23,10 @@ template <class Response, class Request, class Alter>
 Response alter_resources(const Request& request, Alter&& alter) {
   Response response;
   for_each_distinct(
-      request.resources, [](const auto& resource) { return std::pair(resource.resource_type, resource.resource_name); },
+      request.resources,
+      [](const auto& resource) {
+        return std::pair(resource.resource_type, resource.resource_name);
+      },
       [&](const auto& resource, const Outcome<>& once) {
         auto& result = response.responses.emplace_back();
         result.resource_type = resource.resource_type;

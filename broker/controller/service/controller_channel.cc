@@ -15,8 +15,8 @@ constexpr BackoffConfig reconnect_backoff{50ms, 500ms};
 
 }  // namespace
 
-ControllerChannel::ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local,
-                                     client::ConnectionConfig config)
+ControllerChannel::ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log,
+                                     ControllerService* local, client::ConnectionConfig config)
     : env_(env),
       node_(node),
       log_(log),
@@ -30,7 +30,8 @@ ControllerChannel::ControllerChannel(Env& env, quorum::Node& node, MetadataLog& 
 
 ControllerChannel::Addressee ControllerChannel::addressee() const {
   const raft::Core& core = node_.core();
-  return {core.leader() ? std::optional(core.leader()->node) : std::nullopt, local_ != nullptr && local_->active()};
+  return {core.leader() ? std::optional(core.leader()->node) : std::nullopt,
+          local_ != nullptr && local_->active()};
 }
 
 std::optional<raft::NodeId> ControllerChannel::controller() const {
@@ -42,17 +43,22 @@ std::optional<raft::NodeId> ControllerChannel::controller() const {
   return core.leader() ? std::optional(core.leader()->node) : std::nullopt;
 }
 
-client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::connection_to(std::optional<raft::NodeId> leader,
-                                                                                           bool is_held_back, Time deadline) {
+client::ClientResult<std::shared_ptr<client::Connection>> ControllerChannel::connection_to(
+    std::optional<raft::NodeId> leader, bool is_held_back, Time deadline) {
   if (!leader) return Error(Errc::unreachable, "the quorum has no leader that is known here");
   asked_ = leader;
-  if (*leader == node_.core().self().node) return Error(Errc::unreachable, "this node is about to become the controller");
+  if (*leader == node_.core().self().node)
+    return Error(Errc::unreachable, "this node is about to become the controller");
   client::KeptConnection& connection = connections_[{*leader, is_held_back}];
   const auto endpoint = [&]() -> client::ClientResult<Endpoint> {
-    if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed())) return *at;
-    return Error(Errc::unreachable, fmt::format("the address of node {} is not known", leader->value()));
+    if (const std::optional<Endpoint> at = node_.endpoint_of(*leader, connection.missed()))
+      return *at;
+    return Error(Errc::unreachable,
+                 fmt::format("the address of node {} is not known", leader->value()));
   };
-  const auto as_node = [&](const Endpoint& at, Time until) { return node_.authenticator().connect(leader->value(), at, until); };
+  const auto as_node = [&](const Endpoint& at, Time until) {
+    return node_.authenticator().connect(leader->value(), at, until);
+  };
   return connection.get({env_, tasks_, config_, reconnect_, as_node}, endpoint, deadline);
 }
 

@@ -31,11 +31,16 @@
 
 namespace faultline::control {
 
-/// Whether a response has NOT_CONTROLLER. If only its parts have error codes, one of them is enough.
+/// Whether a response has NOT_CONTROLLER. If only its parts have error codes, one of them is
+/// enough.
 template <class Response>
 bool is_not_controller(const Response& response) {
-  const auto says_it = [](const auto& part) { return part.error_code == ErrorCode::not_controller; };
-  const auto some_say_it = [&](const auto& parts) { return std::any_of(parts.begin(), parts.end(), says_it); };
+  const auto says_it = [](const auto& part) {
+    return part.error_code == ErrorCode::not_controller;
+  };
+  const auto some_say_it = [&](const auto& parts) {
+    return std::any_of(parts.begin(), parts.end(), says_it);
+  };
   if constexpr (requires { response.error_code; }) {
     return says_it(response);
   } else if constexpr (requires { response.topics; }) {
@@ -59,20 +64,23 @@ inline constexpr bool is_any_of = (std::is_same_v<T, Types> || ...);
 /// late deletion by name would delete the next topic with that name.
 template <class Request>
 inline constexpr bool may_be_repeated =
-    is_any_of<Request, protocol::AllocateProducerIdsRequest, protocol::AlterPartitionRequest, protocol::BrokerHeartbeatRequest,
-              protocol::BrokerRegistrationRequest, protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
+    is_any_of<Request, protocol::AllocateProducerIdsRequest, protocol::AlterPartitionRequest,
+              protocol::BrokerHeartbeatRequest, protocol::BrokerRegistrationRequest,
+              protocol::DescribeClusterRequest, protocol::DescribeQuorumRequest,
               protocol::ListPartitionReassignmentsRequest>;
 
 /// Whether the controller may delay the response for a long time. Responses arrive in request
 /// order, so such a request needs its own connection.
 template <class Request>
-inline constexpr bool is_held_back = is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
+inline constexpr bool is_held_back =
+    is_any_of<Request, protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest>;
 
 class ControllerChannel {
  public:
   /// `node` applies its log to `log`. `local` is this process's service, if it has one. All of them
   /// outlive this.
-  ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local, client::ConnectionConfig config);
+  ControllerChannel(Env& env, quorum::Node& node, MetadataLog& log, ControllerService* local,
+                    client::ConnectionConfig config);
   ControllerChannel(const ControllerChannel&) = delete;
   ControllerChannel& operator=(const ControllerChannel&) = delete;
 
@@ -83,12 +91,14 @@ class ControllerChannel {
   /// controller does not support the request). After any other error, the request may have been
   /// carried out, or may be carried out later.
   template <class Request>
-  Result<client::ResponseTo<Request>> call(const Request& request, Time deadline, bool* repeated = nullptr) {
+  Result<client::ResponseTo<Request>> call(const Request& request, Time deadline,
+                                           bool* repeated = nullptr) {
     return call_as(ThisBroker(), request, deadline, repeated);
   }
   /// Like call(), but the controller serves the request only as far as its ACLs allow `client`.
   template <class Request>
-  Result<client::ResponseTo<Request>> call_for(const acl::Requester& client, const Request& request, Time deadline) {
+  Result<client::ResponseTo<Request>> call_for(const acl::Requester& client, const Request& request,
+                                               Time deadline) {
     return call_as(client, request, deadline, nullptr);
   }
 
@@ -99,15 +109,18 @@ class ControllerChannel {
   struct ThisBroker {};
 
   template <class Sender, class Request>
-  Result<client::ResponseTo<Request>> call_as(const Sender& sender, const Request& request, Time deadline, bool* repeated) {
+  Result<client::ResponseTo<Request>> call_as(const Sender& sender, const Request& request,
+                                              Time deadline, bool* repeated) {
     for (std::uint32_t failures = 1;; ++failures) {
       if (failures > 1 && repeated != nullptr) *repeated = true;
       const Addressee asked = addressee();
-      client::ClientResult<client::ResponseTo<Request>> response = attempt(sender, request, deadline);
+      client::ClientResult<client::ResponseTo<Request>> response =
+          attempt(sender, request, deadline);
       if (response && !is_not_controller(*response)) return *std::move(response);
       if (!response) {
         const bool is_safe_to_repeat = response.error().definite || may_be_repeated<Request>;
-        if (!may_pass(response.error().transport) || !is_safe_to_repeat) return response.error().transport;
+        if (!may_pass(response.error().transport) || !is_safe_to_repeat)
+          return response.error().transport;
       }
       asked_.reset();
       const Result<> paused = pause(asked, failures, deadline);
@@ -130,14 +143,16 @@ class ControllerChannel {
   };
 
   template <class Sender, class Request>
-  client::ClientResult<client::ResponseTo<Request>> attempt(const Sender& sender, const Request& request, Time deadline) {
+  client::ClientResult<client::ResponseTo<Request>> attempt(const Sender& sender,
+                                                            const Request& request, Time deadline) {
     if (closed_) return Error(Errc::closed, "the channel to the controller");
     if (local_ != nullptr && local_->active()) {
       if constexpr (std::is_same_v<Sender, ThisBroker>) {
         return local_->handle(request);
       } else {
-        return call_in_envelope(request, protocol::api_info(Request::api_key).max_version, sender,
-                                [&](const protocol::EnvelopeRequest& envelope) { return local_->handle(envelope); });
+        return call_in_envelope(
+            request, protocol::api_info(Request::api_key).max_version, sender,
+            [&](const protocol::EnvelopeRequest& envelope) { return local_->handle(envelope); });
       }
     }
 
@@ -150,20 +165,24 @@ class ControllerChannel {
     });
 
     TRY(news_.wait_until([&] { return response || (controller() && controller() != asked); }));
-    const Result<> heard = news_.wait_until([&] { return response.has_value(); }, after(env_.clock.now(), last_words));
+    const Result<> heard =
+        news_.wait_until([&] { return response.has_value(); }, after(env_.clock.now(), last_words));
     if (heard) return *std::move(response);
     if (heard.error() == Errc::cancelled) return heard.error();
 
     asking.cancel();
     asking.join();
     const bool maybe_done = !response || response->has_value() || !response->error().definite;
-    return client::ClientError(Error(Errc::closed, "another controller was elected")).indefinite_if(maybe_done);
+    return client::ClientError(Error(Errc::closed, "another controller was elected"))
+        .indefinite_if(maybe_done);
   }
 
   template <class Sender, class Request>
-  client::ClientResult<client::ResponseTo<Request>> ask(std::optional<raft::NodeId> leader, const Sender& sender,
+  client::ClientResult<client::ResponseTo<Request>> ask(std::optional<raft::NodeId> leader,
+                                                        const Sender& sender,
                                                         const Request& request, Time deadline) {
-    const std::shared_ptr<client::Connection> connection = TRY(connection_to(leader, is_held_back<Request>, deadline));
+    const std::shared_ptr<client::Connection> connection =
+        TRY(connection_to(leader, is_held_back<Request>, deadline));
     const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
     const client::CallOptions options{.deadline = deadline, .broker_may_wait = held_back};
     if constexpr (!std::is_same_v<Sender, ThisBroker>) {
@@ -172,7 +191,9 @@ class ControllerChannel {
       if (connection->version_of(protocol::ApiKey::envelope)) {
         const protocol::Version version = TRY(connection->version_of(Request::api_key));
         return call_in_envelope(request, version, sender,
-                                [&](const protocol::EnvelopeRequest& envelope) { return connection->call(envelope, options); });
+                                [&](const protocol::EnvelopeRequest& envelope) {
+                                  return connection->call(envelope, options);
+                                });
       }
     }
     return connection->call(request, options);
@@ -181,8 +202,8 @@ class ControllerChannel {
   Addressee addressee() const;
   /// The controller's node, if it is not this process.
   std::optional<raft::NodeId> controller() const;
-  client::ClientResult<std::shared_ptr<client::Connection>> connection_to(std::optional<raft::NodeId> leader, bool is_held_back,
-                                                                          Time deadline);
+  client::ClientResult<std::shared_ptr<client::Connection>> connection_to(
+      std::optional<raft::NodeId> leader, bool is_held_back, Time deadline);
   /// Returns whether another attempt may succeed.
   bool may_pass(const Error& error) const;
   /// Ends early when a controller other than `asked` is known.
@@ -200,10 +221,13 @@ class ControllerChannel {
   Backoff retry_;
   Backoff reconnect_;
   bool closed_ = false;
-  std::optional<raft::NodeId> asked_;  // The node that was asked last. A failed attempt clears this field.
+  /// The node that was asked last. A failed attempt clears this field.
+  std::optional<raft::NodeId> asked_;
   std::map<std::pair<raft::NodeId, bool>, client::KeptConnection>
       connections_;  // The second connection is for requests whose responses may be delayed.
-  Condition news_;  // This condition is notified when a call gets its response, the log changes, or the leader changes.
+  /// This condition is notified when a call gets its response, the log changes, or the leader
+  /// changes.
+  Condition news_;
   TaskGroup tasks_;  // The fibers of the connections. This member must be declared last.
 };
 

@@ -29,7 +29,8 @@ bool takes_entries(const raft::Core& core) {
 
 }  // namespace
 
-ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config,
+ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log,
+                                     controller::ControllerConfig config,
                                      const acl::Authorizer* authorizer)
     : env_(env),
       node_(node),
@@ -42,7 +43,9 @@ ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& 
   log_.on_change([this] { changed_.notify_all(); });
 }
 
-bool ControllerService::active() const { return controller_.leading() && node_.core().leads() && node_.core().term() == term_; }
+bool ControllerService::active() const {
+  return controller_.leading() && node_.core().leads() && node_.core().term() == term_;
+}
 
 access::Access ControllerService::access_of(const acl::Requester& client) const {
   return {authorizer_, controller_.image(), client, env_.trace, no_pause};
@@ -59,7 +62,8 @@ Result<> ControllerService::run() {
     // A failed leadership transfer is not reported, so the loop polls.
     constexpr Duration transfer_poll = 100ms;
     const bool waits_for_transfer = node_.core().leads() && !active();
-    const Time next = waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
+    const Time next =
+        waits_for_transfer ? after(env_.clock.now(), transfer_poll) : controller_.next_deadline();
     Result<> woken = changed_.wait(next);
     woken_at = env_.clock.now();
     if (woken_at >= next) woken = sleep_until(after(woken_at, catch_up_time));
@@ -92,7 +96,8 @@ void ControllerService::follow() {
   term_ = core.term();
   last_decided_ = log_.position();
   std::optional<controller::LastController> last;
-  if (core.predecessor()) last = {.node = core.predecessor()->node.value(), .heard = core.predecessor()->at};
+  if (core.predecessor())
+    last = {.node = core.predecessor()->node.value(), .heard = core.predecessor()->at};
   controller_.lead(env_.clock.now(), log_.image(), last);
   env_.trace.emit(active_point, {{"term", term_.value()}, {"applied", log_.image().applied()}});
   propose_decided();
@@ -100,7 +105,8 @@ void ControllerService::follow() {
 }
 
 void ControllerService::probe(raft::NodeId node) {
-  const metadata::BrokerRecord* broker = active() ? controller_.image().broker(node.value()) : nullptr;
+  const metadata::BrokerRecord* broker =
+      active() ? controller_.image().broker(node.value()) : nullptr;
   if (broker == nullptr || broker->fenced) return;
   const Endpoint listener{broker->endpoints.front().host, broker->endpoints.front().port};
   probes_.spawn("broker probe", [this, node, listener, epoch = broker->broker_epoch] {
@@ -134,14 +140,16 @@ Outcome<> ControllerService::wait_committed(const raft::Position& position, Time
   if (active() && position.term <= term_ && log_.position().index >= position.index) return {};
   const Result<> applied = node_.wait_applied(position, deadline);
   if (applied) return {};
-  if (applied.error() == Errc::closed) return ApiError(ErrorCode::not_controller, "another controller was elected");
+  if (applied.error() == Errc::closed)
+    return ApiError(ErrorCode::not_controller, "another controller was elected");
   return ApiError(ErrorCode::request_timed_out, "not known to be committed");
 }
 
 Outcome<> ControllerService::commit(Time deadline, Knowledge needed) {
   const raft::Position checked_by = last_decided_;
   const std::optional<raft::Position> position = propose_decided();
-  if (!position) return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
+  if (!position)
+    return ApiError(ErrorCode::not_controller, "this node is about to stop being the controller");
   // A decision needs no separate confirmation, because committing it already takes a majority.
   const bool decided_nothing = *position == checked_by;
   if (decided_nothing && needed == Knowledge::current) TRY(confirm_leadership(deadline));
@@ -152,12 +160,14 @@ Outcome<> ControllerService::confirm_leadership(Time deadline) {
   // These known bugs appear only if a stale controller keeps responding and deciding.
   if (bug(bugs::kafka_14154) || bug(bugs::raft_single_server_change)) return {};
   if (node_.read_index(deadline)) return {};
-  return ApiError(ErrorCode::not_controller, "no majority confirms that this node leads the quorum");
+  return ApiError(ErrorCode::not_controller,
+                  "no majority confirms that this node leads the quorum");
 }
 
 Time ControllerService::deadline_in(std::int32_t timeout_ms) const {
   constexpr std::int32_t timeout_ms_max = 5 * 60 * 1000;
-  const std::int32_t allowed_ms = timeout_ms > 0 ? std::min(timeout_ms, timeout_ms_max) : default_timeout_ms;
+  const std::int32_t allowed_ms =
+      timeout_ms > 0 ? std::min(timeout_ms, timeout_ms_max) : default_timeout_ms;
   return after(env_.clock.now(), std::chrono::milliseconds(allowed_ms));
 }
 

@@ -39,14 +39,15 @@ inline constexpr Duration usual_decision_time = 2ms;
 class ControllerService {
  public:
   /// `node` applies its log to `log`; both outlive this, and so does `authorizer`, if there is one.
-  ControllerService(Env& env, quorum::Node& node, MetadataLog& log, controller::ControllerConfig config,
+  ControllerService(Env& env, quorum::Node& node, MetadataLog& log,
+                    controller::ControllerConfig config,
                     const acl::Authorizer* authorizer = nullptr);
   ~ControllerService() { node_.on_link_lost({}); }
   ControllerService(const ControllerService&) = delete;
   ControllerService& operator=(const ControllerService&) = delete;
 
-  /// Takes over and gives up the controller's role as this node wins and loses the quorum, and lets brokers' sessions end.
-  /// Suspends.
+  /// Takes over and gives up the controller's role as this node wins and loses the quorum, and lets
+  /// brokers' sessions end. Suspends.
   /// Errors: cancelled.
   Result<> run();
 
@@ -78,19 +79,23 @@ class ControllerService {
   protocol::DeleteTopicsResponse handle(const protocol::DeleteTopicsRequest& request);
   protocol::CreatePartitionsResponse handle(const protocol::CreatePartitionsRequest& request);
   protocol::AlterConfigsResponse handle(const protocol::AlterConfigsRequest& request);
-  protocol::IncrementalAlterConfigsResponse handle(const protocol::IncrementalAlterConfigsRequest& request);
+  protocol::IncrementalAlterConfigsResponse handle(
+      const protocol::IncrementalAlterConfigsRequest& request);
   protocol::ElectLeadersResponse handle(const protocol::ElectLeadersRequest& request);
-  protocol::AlterPartitionReassignmentsResponse handle(const protocol::AlterPartitionReassignmentsRequest& request);
-  protocol::ListPartitionReassignmentsResponse handle(const protocol::ListPartitionReassignmentsRequest& request);
+  protocol::AlterPartitionReassignmentsResponse handle(
+      const protocol::AlterPartitionReassignmentsRequest& request);
+  protocol::ListPartitionReassignmentsResponse handle(
+      const protocol::ListPartitionReassignmentsRequest& request);
 
   // Users.
-  protocol::AlterUserScramCredentialsResponse handle(const protocol::AlterUserScramCredentialsRequest& request);
+  protocol::AlterUserScramCredentialsResponse handle(
+      const protocol::AlterUserScramCredentialsRequest& request);
 
   // ACLs.
   protocol::CreateAclsResponse handle(const protocol::CreateAclsRequest& request);
   protocol::DeleteAclsResponse handle(const protocol::DeleteAclsRequest& request);
-  /// A client's request, which is served as far as the client may send it. Errors of the envelope: NOT_CONTROLLER;
-  /// INVALID_REQUEST (it cannot be read, or is not a request that brokers forward).
+  /// A client's request, which is served as far as the client may send it. Errors of the envelope:
+  /// NOT_CONTROLLER; INVALID_REQUEST (it cannot be read, or is not a request that brokers forward).
   protocol::EnvelopeResponse handle(const protocol::EnvelopeRequest& request);
 
   // These requests concern the whole cluster.
@@ -106,7 +111,7 @@ class ControllerService {
   /// How fresh the metadata in a response must be, if nothing was decided.
   enum class Knowledge : std::uint8_t {
     current,  // The response needs the state of the quorum's leader, confirmed by a majority.
-    own,  // This node's state is enough, although another node may lead by now.
+    own,      // This node's state is enough, although another node may lead by now.
   };
   static constexpr auto always_current = [](const auto&) { return Knowledge::current; };
 
@@ -120,14 +125,16 @@ class ControllerService {
   Outcome<> wait_committed(const raft::Position& position, Time deadline);
   /// Proposes what was decided and waits for it. Errors: NOT_CONTROLLER, REQUEST_TIMED_OUT.
   Outcome<> commit(Time deadline, Knowledge needed);
-  /// Suspends until a majority has confirmed, after this call, that this node leads. Errors: NOT_CONTROLLER.
+  /// Suspends until a majority has confirmed, after this call, that this node leads. Errors:
+  /// NOT_CONTROLLER.
   Outcome<> confirm_leadership(Time deadline);
   /// Returns the deadline of a request with this timeout. Zero selects the default timeout.
   Time deadline_in(std::int32_t timeout_ms) const;
   /// Runs the steps that all requests share; defined in decisions.h. `needs(response)` returns a
   /// Knowledge.
   template <class Decide, class Refuse, class Needs = decltype(always_current)>
-  auto decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs = always_current);
+  auto decided(Time deadline, Decide&& decide, Refuse&& refuse,
+               const Needs& needs = always_current);
   /// Changes the quorum's voters. The proposal is retried as long as the error may be temporary.
   template <class Propose>
   Outcome<> change_voters(Time deadline, Propose&& propose);
@@ -142,10 +149,11 @@ class ControllerService {
   // These members are used while the controller is active.
   controller::Controller controller_;
   raft::Term term_;
-  raft::Position last_decided_;  // The log up to this position contains everything in the controller's image.
+  /// The log up to this position contains everything in the controller's image.
+  raft::Position last_decided_;
 
   Condition changed_;  // This condition is notified when the log or the leader changes.
-  TaskGroup probes_;  // This member is last, because its fibers use all the members above.
+  TaskGroup probes_;   // This member is last, because its fibers use all the members above.
 };
 
 }  // namespace faultline::control

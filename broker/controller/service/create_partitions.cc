@@ -11,10 +11,12 @@ namespace {
 using protocol::CreatePartitionsRequest;
 using protocol::CreatePartitionsResponse;
 
-Outcome<> create(Controller& controller, const CreatePartitionsRequest::Topic& topic, bool validate_only) {
+Outcome<> create(Controller& controller, const CreatePartitionsRequest::Topic& topic,
+                 bool validate_only) {
   std::vector<std::vector<metadata::BrokerId>> assignment;
   if (topic.assignments) {
-    if (topic.assignments->empty()) return ApiError(ErrorCode::invalid_replica_assignment, "the assignment is empty");
+    if (topic.assignments->empty())
+      return ApiError(ErrorCode::invalid_replica_assignment, "the assignment is empty");
     for (const auto& partition : *topic.assignments) assignment.push_back(partition.broker_ids);
   }
   return controller.create_partitions(topic.name, topic.count, assignment, validate_only);
@@ -46,7 +48,8 @@ CreatePartitionsResponse refuse(const CreatePartitionsRequest& request, const Ap
 
 CreatePartitionsResponse ControllerService::handle(const CreatePartitionsRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [&](const ApiError& why) { return refuse(request, why); });
 }
 

@@ -16,15 +16,18 @@ using protocol::CreateTopicsRequest;
 using protocol::CreateTopicsResponse;
 
 /// Partitions may come in any order, but they must be numbered from 0 without gaps or duplicates.
-Outcome<std::vector<std::vector<metadata::BrokerId>>> parse_assignment(const CreateTopicsRequest::Topic& wanted) {
+Outcome<std::vector<std::vector<metadata::BrokerId>>> parse_assignment(
+    const CreateTopicsRequest::Topic& wanted) {
   std::vector<std::vector<metadata::BrokerId>> assignment(wanted.assignments.size());
   for (const auto& partition : wanted.assignments) {
     const auto index = static_cast<std::size_t>(partition.partition_index);
     if (partition.partition_index < 0 || index >= assignment.size() || !assignment[index].empty()) {
-      return ApiError(ErrorCode::invalid_replica_assignment, "partitions are numbered from 0 on, without gaps");
+      return ApiError(ErrorCode::invalid_replica_assignment,
+                      "partitions are numbered from 0 on, without gaps");
     }
     if (partition.broker_ids.empty())
-      return ApiError(ErrorCode::invalid_replica_assignment, "a partition has one replica at least");
+      return ApiError(ErrorCode::invalid_replica_assignment,
+                      "a partition has one replica at least");
     assignment[index] = partition.broker_ids;
   }
   return assignment;
@@ -38,14 +41,15 @@ Outcome<controller::NewTopic> parse(const CreateTopicsRequest::Topic& wanted) {
   topic.assignment = TRY(parse_assignment(wanted));
   TRY(check_keys_differ(wanted.configs));
   for (const auto& config : wanted.configs) {
-    if (!config.value) return ApiError(ErrorCode::invalid_config, "null value for configuration key " + config.name);
+    if (!config.value)
+      return ApiError(ErrorCode::invalid_config, "null value for configuration key " + config.name);
     topic.config.push_back({config.name, plain_value(*config.value)});
   }
   return topic;
 }
 
-Outcome<> create(Controller& controller, const CreateTopicsRequest::Topic& wanted, bool validate_only,
-                 CreateTopicsResponse::Topic& response) {
+Outcome<> create(Controller& controller, const CreateTopicsRequest::Topic& wanted,
+                 bool validate_only, CreateTopicsResponse::Topic& response) {
   const controller::NewTopic topic = TRY(parse(wanted));
   const controller::CreatedTopic created = TRY(controller.create_topic(topic, validate_only));
   response.topic_id = created.id;
@@ -80,7 +84,8 @@ CreateTopicsResponse refuse(const CreateTopicsRequest& request, const ApiError& 
 
 CreateTopicsResponse ControllerService::handle(const CreateTopicsRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [&](const ApiError& why) { return refuse(request, why); });
 }
 

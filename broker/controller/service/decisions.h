@@ -14,12 +14,15 @@ using controller::Controller;
 inline constexpr std::int32_t default_timeout_ms = 5000;
 
 template <class Decide, class Refuse, class Needs>
-auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse, const Needs& needs) {
-  if (!active()) return refuse(ApiError(ErrorCode::not_controller, "this node is not the active controller"));
+auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
+                                const Needs& needs) {
+  if (!active())
+    return refuse(ApiError(ErrorCode::not_controller, "this node is not the active controller"));
   auto response = decide(controller_);
   const Outcome<> committed = commit(deadline, needs(response));
   if (!committed) return refuse(committed.error());
-  if constexpr (requires { response.metadata_applied; }) response.metadata_applied = log_.image().applied();
+  if constexpr (requires { response.metadata_applied; })
+    response.metadata_applied = log_.image().applied();
   return response;
 }
 

@@ -23,14 +23,16 @@ std::vector<DeleteTopicsRequest::Topic> topics_of(const DeleteTopicsRequest& req
 
 /// Returns the request's topics. A topic that is given both by name and by id gets its id in both
 /// entries, so that it counts as a duplicate.
-std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterImage& image, const DeleteTopicsRequest& request) {
+std::vector<DeleteTopicsRequest::Topic> in_one_spelling(const metadata::ClusterImage& image,
+                                                        const DeleteTopicsRequest& request) {
   std::vector<DeleteTopicsRequest::Topic> topics = topics_of(request);
   std::set<Uuid> by_id;
   for (const DeleteTopicsRequest::Topic& topic : topics) {
     if (!topic.name) by_id.insert(topic.topic_id);
   }
   for (DeleteTopicsRequest::Topic& topic : topics) {
-    const metadata::TopicImage* named = topic.name && topic.topic_id.is_zero() ? image.topic(*topic.name) : nullptr;
+    const metadata::TopicImage* named =
+        topic.name && topic.topic_id.is_zero() ? image.topic(*topic.name) : nullptr;
     if (named != nullptr && by_id.contains(named->id)) topic = {std::nullopt, named->id};
   }
   return topics;
@@ -41,8 +43,11 @@ Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& response) 
     return ApiError(ErrorCode::invalid_request, "expected either the name or the id of a topic");
   }
   const metadata::ClusterImage& image = controller.image();
-  const metadata::TopicImage* topic = response.name ? image.topic(*response.name) : image.topic(response.topic_id);
-  if (topic == nullptr) return ApiError(response.name ? ErrorCode::unknown_topic_or_partition : ErrorCode::unknown_topic_id);
+  const metadata::TopicImage* topic =
+      response.name ? image.topic(*response.name) : image.topic(response.topic_id);
+  if (topic == nullptr)
+    return ApiError(response.name ? ErrorCode::unknown_topic_or_partition
+                                  : ErrorCode::unknown_topic_id);
   response.name = topic->name;
   response.topic_id = topic->id;
   return controller.delete_topic(response.topic_id);
@@ -51,7 +56,8 @@ Outcome<> remove(Controller& controller, DeleteTopicsResponse::Topic& response) 
 DeleteTopicsResponse decide(Controller& controller, const DeleteTopicsRequest& request) {
   DeleteTopicsResponse response;
   for_each_distinct(
-      in_one_spelling(controller.image(), request), [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
+      in_one_spelling(controller.image(), request),
+      [](const auto& topic) { return std::pair(topic.name, topic.topic_id); },
       [&](const DeleteTopicsRequest::Topic& topic, const Outcome<>& once) {
         auto& result = response.responses.emplace_back();
         result.name = topic.name;
@@ -78,7 +84,8 @@ DeleteTopicsResponse refuse(const DeleteTopicsRequest& request, const ApiError& 
 
 DeleteTopicsResponse ControllerService::handle(const DeleteTopicsRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [&](const ApiError& why) { return refuse(request, why); });
 }
 

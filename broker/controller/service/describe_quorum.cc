@@ -33,7 +33,8 @@ Partition describe(const raft::Core& core, const raft::Leader& leader, Clock& cl
   const auto describe_peer = [&](const raft::ReplicaKey& key, const raft::Progress& peer) {
     DescribeQuorumResponse::ReplicaState state = named(key);
     state.log_end_offset = end_offset(peer.match);
-    const auto silence = std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - peer.heard);
+    const auto silence =
+        std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - peer.heard);
     state.last_fetch_timestamp = now_ms - silence.count();
     if (peer.match == end) state.last_caught_up_timestamp = state.last_fetch_timestamp;
     return state;
@@ -76,7 +77,8 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   DescribeQuorumResponse response;
   const raft::Core& core = node_.core();
   const auto* leader = std::get_if<raft::Leader>(&core.role());
-  if (leader == nullptr) return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
+  if (leader == nullptr)
+    return refused(ApiError(ErrorCode::not_controller, "this node does not lead the quorum"));
 
   // Describe the quorum only once, however often the request asks for it, because the response
   // names every broker.
@@ -85,7 +87,8 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
     auto& responses = response.topics.emplace_back();
     responses.topic_name = topic.topic_name;
     for (const auto& partition : topic.partitions) {
-      const bool known = topic.topic_name == metadata::metadata_log_name && partition.partition_index == 0;
+      const bool known =
+          topic.topic_name == metadata::metadata_log_name && partition.partition_index == 0;
       if (known && std::exchange(described, true)) continue;
       Partition result = known ? describe(core, *leader, env_.clock) : Partition();
       result.partition_index = partition.partition_index;
@@ -103,7 +106,8 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   response.other_history = node_.nodes_of_other_histories();
   for (const auto& [key, peer] : leader->peers) {
     const bool is_controller = node_.config().bootstrap.contains(key.node);
-    if (is_controller && !core.voters().contains(key)) response.non_voting_controllers.push_back(key.node.value());
+    if (is_controller && !core.voters().contains(key))
+      response.non_voting_controllers.push_back(key.node.value());
   }
 
   const Outcome<> confirmed = confirm_leadership(deadline_in(default_timeout_ms));

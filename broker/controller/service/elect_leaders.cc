@@ -44,9 +44,11 @@ ElectLeadersResponse refuse(const ElectLeadersRequest& request, const ApiError& 
   return response;
 }
 
-Outcome<> elect(Controller& controller, const std::string& topic, std::int32_t partition, controller::Election election) {
+Outcome<> elect(Controller& controller, const std::string& topic, std::int32_t partition,
+                controller::Election election) {
   const metadata::TopicImage* known = controller.image().topic(topic);
-  if (known == nullptr) return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
+  if (known == nullptr)
+    return ApiError(ErrorCode::unknown_topic_or_partition, "there is no such topic");
   return controller.elect_leader({known->id, partition}, election);
 }
 
@@ -65,7 +67,8 @@ ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& r
       result.partition_id = index;
       set_outcome(result, elected);
     }
-    if (!responses.partition_result.empty()) response.replica_election_results.push_back(std::move(responses));
+    if (!responses.partition_result.empty())
+      response.replica_election_results.push_back(std::move(responses));
   }
   return response;
 }
@@ -74,7 +77,8 @@ ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& r
 
 ElectLeadersResponse ControllerService::handle(const ElectLeadersRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return decide(controller, request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return decide(controller, request); },
       [&](const ApiError& why) { return refuse(request, why); });
 }
 

@@ -16,14 +16,16 @@ using acl::Operation;
 struct ForwardedApi {
   protocol::ApiKey key;
   /// Returns the response without a header. The errors are the same as for decode.
-  Result<Slice> (*serve)(ControllerService& service, const access::Access& client, codec::Reader& body, codec::Version version);
+  Result<Slice> (*serve)(ControllerService& service, const access::Access& client,
+                         codec::Reader& body, codec::Version version);
 };
 
 template <class Request, access::Rule<Request> rule>
-Result<Slice> serve_forwarded(ControllerService& service, const access::Access& client, codec::Reader& body,
-                              codec::Version version) {
+Result<Slice> serve_forwarded(ControllerService& service, const access::Access& client,
+                              codec::Reader& body, codec::Version version) {
   Request request = TRY(protocol::decode<Request>(body, version));
-  const auto response = access::screen(rule, client, request, version, [&] { return service.handle(request); });
+  const auto response =
+      access::screen(rule, client, request, version, [&] { return service.handle(request); });
   codec::Encoder encoder;
   protocol::encode(encoder, response, version);
   return concatenate(std::move(encoder).finish());
@@ -32,7 +34,8 @@ Result<Slice> serve_forwarded(ControllerService& service, const access::Access& 
 template <class Request, access::Rule<Request> rule>
 constexpr ForwardedApi forwarded{Request::api_key, serve_forwarded<Request, rule>};
 
-/// The requests that an envelope may hold, with the rules that they have in broker/server/dispatch.cc.
+/// The requests that an envelope may hold, with the rules that they have in
+/// broker/server/dispatch.cc.
 constexpr std::array forwarded_apis{
     forwarded<protocol::CreateTopicsRequest, rule::create_topics>,
     forwarded<protocol::DeleteTopicsRequest, rule::delete_topics>,
@@ -53,11 +56,13 @@ constexpr std::array forwarded_apis{
     forwarded<protocol::RemoveRaftVoterRequest, rule::cluster<Operation::alter>>,
 };
 
-Result<Slice> serve_contents(ControllerService& service, const protocol::EnvelopeRequest& envelope) {
+Result<Slice> serve_contents(ControllerService& service,
+                             const protocol::EnvelopeRequest& envelope) {
   if (!envelope.request_principal) return Error(Errc::malformed, "an envelope without a principal");
   codec::Reader reader(Slice::copy_of(as_text(envelope.request_data)));
   const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
-  const access::Access client = service.access_of({as_text(*envelope.request_principal), as_text(envelope.client_host_address)});
+  const access::Access client = service.access_of(
+      {as_text(*envelope.request_principal), as_text(envelope.client_host_address)});
   for (const ForwardedApi& api : forwarded_apis) {
     if (api.key == header.api_key) return api.serve(service, client, reader, header.api_version);
   }
@@ -69,8 +74,8 @@ Blob blob_of(Bytes bytes) { return {bytes.begin(), bytes.end()}; }
 }  // namespace
 
 protocol::EnvelopeRequest wrap(const std::vector<Slice>& frame, const acl::Requester& client) {
-  return {blob_of(concatenate(frame).from(protocol::frame_length_bytes)), blob_of(as_bytes(client.principal)),
-          blob_of(as_bytes(client.host))};
+  return {blob_of(concatenate(frame).from(protocol::frame_length_bytes)),
+          blob_of(as_bytes(client.principal)), blob_of(as_bytes(client.host))};
 }
 
 protocol::EnvelopeResponse ControllerService::handle(const protocol::EnvelopeRequest& request) {

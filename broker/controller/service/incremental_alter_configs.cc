@@ -15,10 +15,14 @@ using Resource = IncrementalAlterConfigsRequest::Resource;
 
 /// Returns the list that `change` appends to or subtracts from. All lists that can change are topic
 /// settings or topic defaults.
-Outcome<std::string> list_before(const Resource::Config& change, const metadata::ConfigValues& present) {
-  if (change.value->size() > list_bytes_max) return ApiError(ErrorCode::invalid_config, "the list is too long");
+Outcome<std::string> list_before(const Resource::Config& change,
+                                 const metadata::ConfigValues& present) {
+  if (change.value->size() > list_bytes_max)
+    return ApiError(ErrorCode::invalid_config, "the list is too long");
   for (const auto& key : topic_config_table().keys()) {
-    if (key.type() != ConfigType::list || (change.name != key.name && change.name != broker_key_of(key.name))) continue;
+    if (key.type() != ConfigType::list ||
+        (change.name != key.name && change.name != broker_key_of(key.name)))
+      continue;
     const auto set = present.find(change.name);
     return set != present.end() ? set->second : topic_config_table().get(TopicConfig{}, key);
   }
@@ -26,7 +30,8 @@ Outcome<std::string> list_before(const Resource::Config& change, const metadata:
 }
 
 /// Returns the new value, or nullopt to restore the default.
-Outcome<std::optional<std::string>> value_after(const Resource::Config& change, const metadata::ConfigValues& present) {
+Outcome<std::optional<std::string>> value_after(const Resource::Config& change,
+                                                const metadata::ConfigValues& present) {
   using protocol::ConfigOperation;
   const auto operation = static_cast<ConfigOperation>(change.config_operation);
   if (operation != ConfigOperation::remove && !change.value) {
@@ -35,10 +40,13 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change, 
   switch (operation) {
     case ConfigOperation::set: return std::optional(plain_value(*change.value));
     case ConfigOperation::remove: return std::optional<std::string>();
-    case ConfigOperation::append: return std::optional(list_with(TRY(list_before(change, present)), *change.value));
-    case ConfigOperation::subtract: return std::optional(list_without(TRY(list_before(change, present)), *change.value));
+    case ConfigOperation::append:
+      return std::optional(list_with(TRY(list_before(change, present)), *change.value));
+    case ConfigOperation::subtract:
+      return std::optional(list_without(TRY(list_before(change, present)), *change.value));
   }
-  return ApiError(ErrorCode::invalid_request, "unknown operation " + std::to_string(change.config_operation));
+  return ApiError(ErrorCode::invalid_request,
+                  "unknown operation " + std::to_string(change.config_operation));
 }
 
 Outcome<> alter(Controller& controller, const Resource& resource, bool validate_only) {
@@ -46,20 +54,25 @@ Outcome<> alter(Controller& controller, const Resource& resource, bool validate_
   TRY(check_keys_differ(resource.configs));
   std::vector<controller::ConfigEdit> edits;
   const metadata::ConfigValues& present = controller.image().config(scope, resource.resource_name);
-  for (const auto& change : resource.configs) edits.push_back({change.name, TRY(value_after(change, present))});
+  for (const auto& change : resource.configs)
+    edits.push_back({change.name, TRY(value_after(change, present))});
   return controller.alter_config(scope, resource.resource_name, edits, validate_only);
 }
 
 }  // namespace
 
-IncrementalAlterConfigsResponse ControllerService::handle(const IncrementalAlterConfigsRequest& request) {
+IncrementalAlterConfigsResponse ControllerService::handle(
+    const IncrementalAlterConfigsRequest& request) {
   return decided(
       deadline_in(default_timeout_ms),
       [&](Controller& controller) {
-        return alter_resources<IncrementalAlterConfigsResponse>(
-            request, [&](const auto& resource) { return alter(controller, resource, request.validate_only); });
+        return alter_resources<IncrementalAlterConfigsResponse>(request, [&](const auto& resource) {
+          return alter(controller, resource, request.validate_only);
+        });
       },
-      [&](const ApiError& why) { return refuse_resources<IncrementalAlterConfigsResponse>(request, why); });
+      [&](const ApiError& why) {
+        return refuse_resources<IncrementalAlterConfigsResponse>(request, why);
+      });
 }
 
 }  // namespace faultline::control

@@ -15,7 +15,8 @@ namespace {
 using protocol::ListPartitionReassignmentsRequest;
 using protocol::ListPartitionReassignmentsResponse;
 
-ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image, const ListPartitionReassignmentsRequest& request) {
+ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image,
+                                        const ListPartitionReassignmentsRequest& request) {
   std::map<std::string_view, std::set<std::int32_t>> asked;
   if (request.topics) {
     for (const auto& topic : *request.topics)
@@ -26,8 +27,11 @@ ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image, con
     ListPartitionReassignmentsResponse::Topic moves;
     moves.name = topic.name;
     for (const metadata::PartitionRecord& partition : topic.partitions) {
-      if (!controller::reassigning(partition) || (request.topics && !asked[topic.name].contains(partition.partition))) continue;
-      moves.partitions.push_back({partition.partition, partition.replicas, partition.adding, partition.removing});
+      if (!controller::reassigning(partition) ||
+          (request.topics && !asked[topic.name].contains(partition.partition)))
+        continue;
+      moves.partitions.push_back(
+          {partition.partition, partition.replicas, partition.adding, partition.removing});
     }
     if (!moves.partitions.empty()) response.topics.push_back(std::move(moves));
   }
@@ -36,9 +40,11 @@ ListPartitionReassignmentsResponse list(const metadata::ClusterImage& image, con
 
 }  // namespace
 
-ListPartitionReassignmentsResponse ControllerService::handle(const ListPartitionReassignmentsRequest& request) {
+ListPartitionReassignmentsResponse ControllerService::handle(
+    const ListPartitionReassignmentsRequest& request) {
   return decided(
-      deadline_in(request.timeout_ms), [&](Controller& controller) { return list(controller.image(), request); },
+      deadline_in(request.timeout_ms),
+      [&](Controller& controller) { return list(controller.image(), request); },
       [](const ApiError& why) {
         ListPartitionReassignmentsResponse response;
         set_outcome(response, Outcome<>(why));

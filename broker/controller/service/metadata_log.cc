@@ -49,7 +49,8 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
     const std::vector<metadata::Record> records = TRY(metadata::decode(command->data));
     if (records_listener_) records_listener_(records);
     for (const metadata::Record& record : records) {
-      if (const Result<> fits = image_.apply(record); !fits) outcome = Error(Errc::invalid_argument, fits.error().detail);
+      if (const Result<> fits = image_.apply(record); !fits)
+        outcome = Error(Errc::invalid_argument, fits.error().detail);
     }
   }
   const auto* const elected = std::get_if<raft::NewLeader>(&entry.body);
@@ -58,7 +59,9 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
   return outcome;
 }
 
-quorum::SnapshotPieces MetadataLog::snapshot() { return quorum::in_one_piece(metadata::encode(image_.snapshot())); }
+quorum::SnapshotPieces MetadataLog::snapshot() {
+  return quorum::in_one_piece(metadata::encode(image_.snapshot()));
+}
 
 void MetadataLog::stepped() {
   for (const std::function<void()>& listener : listeners_) listener();

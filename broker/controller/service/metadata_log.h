@@ -25,15 +25,19 @@ class MetadataLog final : public quorum::StateMachine {
   /// `listener` is called when something was applied, and when the quorum's leader has changed. It
   /// must not suspend or propose anything. It stays registered as long as the quorum's node runs.
   void on_change(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
-  /// `listener` is called with the records of each committed entry, before they change image(). It must not suspend. It does not
-  /// see the changes that come as a snapshot.
-  void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) { records_listener_ = std::move(listener); }
+  /// `listener` is called with the records of each committed entry, before they change image(). It
+  /// must not suspend. It does not see the changes that come as a snapshot.
+  void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) {
+    records_listener_ = std::move(listener);
+  }
   /// Suspends until image().applied() is `applied` at least. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
 
   /// Suspends until `holds()` returns true, and checks it again after each change. Errors:
   /// timed_out, cancelled.
-  Result<> wait_until(const std::function<bool()>& holds, Time deadline) { return changed_.wait_until(holds, deadline); }
+  Result<> wait_until(const std::function<bool()>& holds, Time deadline) {
+    return changed_.wait_until(holds, deadline);
+  }
 
   Result<> check_command(const Slice& command) const override;
   Result<> check_snapshot(const Slice& snapshot) const override;

@@ -21,8 +21,9 @@ void for_each_distinct(const Items& items, KeyOf&& key_of, Respond&& respond) {
   for (const auto& item : items) {
     int& left = times[key_of(item)];
     if (left == 0) continue;
-    const Outcome<> once =
-        left == 1 ? Outcome<>() : Outcome<>(ApiError(ErrorCode::invalid_request, "the request names it more than once"));
+    const Outcome<> once = left == 1 ? Outcome<>()
+                                     : Outcome<>(ApiError(ErrorCode::invalid_request,
+                                                          "the request names it more than once"));
     left = 0;
     respond(item, once);
   }

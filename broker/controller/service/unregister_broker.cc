@@ -5,7 +5,8 @@
 
 namespace faultline::control {
 
-protocol::UnregisterBrokerResponse ControllerService::handle(const protocol::UnregisterBrokerRequest& request) {
+protocol::UnregisterBrokerResponse ControllerService::handle(
+    const protocol::UnregisterBrokerRequest& request) {
   const auto response_for = [](const Outcome<>& outcome) {
     protocol::UnregisterBrokerResponse response;
     set_outcome(response, outcome);
@@ -13,7 +14,9 @@ protocol::UnregisterBrokerResponse ControllerService::handle(const protocol::Unr
   };
   return decided(
       deadline_in(default_timeout_ms),
-      [&](Controller& controller) { return response_for(controller.unregister_broker(request.broker_id)); },
+      [&](Controller& controller) {
+        return response_for(controller.unregister_broker(request.broker_id));
+      },
       [&](const ApiError& why) { return response_for(why); });
 }
 

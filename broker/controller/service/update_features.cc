@@ -18,9 +18,11 @@ using protocol::UpdateFeaturesResponse;
 Outcome<std::vector<controller::FeatureUpdate>> parse(const UpdateFeaturesRequest& request) {
   std::vector<controller::FeatureUpdate> updates;
   for (const auto& update : request.feature_updates) {
-    const bool known =
-        update.upgrade_type >= FeatureUpgradeType::upgrade && update.upgrade_type <= FeatureUpgradeType::unsafe_downgrade;
-    if (!known) return ApiError(ErrorCode::invalid_update_version, "unknown kind of update of " + update.feature);
+    const bool known = update.upgrade_type >= FeatureUpgradeType::upgrade &&
+                       update.upgrade_type <= FeatureUpgradeType::unsafe_downgrade;
+    if (!known)
+      return ApiError(ErrorCode::invalid_update_version,
+                      "unknown kind of update of " + update.feature);
     const bool down = update.allow_downgrade || update.upgrade_type != FeatureUpgradeType::upgrade;
     updates.push_back({update.feature, std::max(update.max_version_level, std::int16_t{0}),
                        down ? controller::LevelChange::down : controller::LevelChange::up});
@@ -28,7 +30,8 @@ Outcome<std::vector<controller::FeatureUpdate>> parse(const UpdateFeaturesReques
   return updates;
 }
 
-UpdateFeaturesResponse response_for(const UpdateFeaturesRequest& request, const Outcome<>& outcome) {
+UpdateFeaturesResponse response_for(const UpdateFeaturesRequest& request,
+                                    const Outcome<>& outcome) {
   UpdateFeaturesResponse response;
   set_outcome(response, outcome);
   for (const auto& update : request.feature_updates) {

@@ -1,11 +1,13 @@
-// Excess: counts the memory that the large keys of a coordinator (groups, transactional ids) use beyond the size of an ordinary
-// key.
+// Excess: counts the memory that the large keys of a coordinator (groups, transactional ids) use
+// beyond the size of an ordinary key.
 //
-// Clients have no credentials, so a coordinator cannot divide its budget by client. It divides it by key size: the excess of all
-// keys together may use at most half of the budget. Using up the other half takes thousands of requests, because each request
-// adds only one ordinary key. Near the limit, each key gets a shrinking share of what is left, so that a few huge keys leave
-// memory for many moderately large ones.
-// Source: Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches" (1998).
+// Clients have no credentials, so a coordinator cannot divide its budget by client. It divides it
+// by key size: the excess of all keys together may use at most half of the budget. Using up the
+// other half takes thousands of requests, because each request adds only one ordinary key. Near the
+// limit, each key gets a shrinking share of what is left, so that a few huge keys leave memory for
+// many moderately large ones.
+// Source: Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches"
+// (1998).
 #pragma once
 
 #include <algorithm>
@@ -23,8 +25,10 @@ class Excess {
   /// Returns how many bytes a key of that size may grow. A new key has size 0.
   std::size_t budget_for(std::size_t key_bytes, std::size_t total_bytes) const {
     constexpr std::size_t shares = 256;
-    const std::size_t of_any_size = left(ordinary_bytes_, key_bytes) + left(total_bytes / 8 * 3, bytes_);
-    return std::max(of_any_size, left(ordinary_bytes_ + left(total_bytes / 2, bytes_) / shares, key_bytes));
+    const std::size_t of_any_size =
+        left(ordinary_bytes_, key_bytes) + left(total_bytes / 8 * 3, bytes_);
+    return std::max(of_any_size,
+                    left(ordinary_bytes_ + left(total_bytes / 2, bytes_) / shares, key_bytes));
   }
 
  private:

@@ -1,11 +1,14 @@
-// StateMachine: the state and the decisions of a coordinator for one partition of its internal topic. It does no I/O.
+// StateMachine: the state and the decisions of a coordinator for one partition of its internal
+// topic. It does no I/O.
 //
-// A machine starts empty, replays the partition's log, and then takes steps. In a step it changes its state, and writes records
-// whose replay makes the same change. It never rolls back: if records do not reach the log, the driver
-// (broker/coordinator/shard.h) discards the machine and loads a new one. The state is therefore ahead of the committed log, and
-// the driver delays each response until the high watermark has caught up.
+// A machine starts empty, replays the partition's log, and then takes steps. In a step it changes
+// its state, and writes records whose replay makes the same change. It never rolls back: if records
+// do not reach the log, the driver (broker/coordinator/shard.h) discards the machine and loads a
+// new one. The state is therefore ahead of the committed log, and the driver delays each response
+// until the high watermark has caught up.
 //
-// The log is compacted. A replay sees the last record of each key, any of the earlier ones, and tombstones of unknown keys.
+// The log is compacted. A replay sees the last record of each key, any of the earlier ones, and
+// tombstones of unknown keys.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +28,8 @@ namespace faultline::coordinator {
 struct StateRecord {
   Blob key;
   std::optional<Blob> value;  // A record without a value is a tombstone.
-  Blob header = {};  // Data for which Kafka's value format has no field. Non-empty data is stored as a record header.
+  /// Data for which Kafka's value format has no field. Non-empty data is stored as a record header.
+  Blob header = {};
 
   bool operator==(const StateRecord&) const = default;
 };
@@ -50,7 +54,8 @@ struct Step {
   RandomStream& random;
   std::int64_t base_offset = 0;  // The offset of the first record.
 
-  /// The driver appends these records as one batch, so that either all of them survive a crash or none.
+  /// The driver appends these records as one batch, so that either all of them survive a crash or
+  /// none.
   std::vector<StateRecord> records = {};
   /// If a producer id is set, the batch belongs to that producer's open transaction.
   std::int64_t producer_id = -1;
@@ -85,8 +90,9 @@ class StateMachine {
   /// Called when `step.image` is newer than at the last call, or at loaded().
   virtual void metadata_changed(Step& /*step*/) {}
 
-  /// Prints the state that is stored in records, one line per item, in any order. The lines are computed from the live state that
-  /// serves requests, and must equal those of a machine that has only replayed the log.
+  /// Prints the state that is stored in records, one line per item, in any order. The lines are
+  /// computed from the live state that serves requests, and must equal those of a machine that has
+  /// only replayed the log.
   virtual std::vector<std::string> durable_state() const = 0;
 };
 

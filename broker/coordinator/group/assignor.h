@@ -1,9 +1,9 @@
 // The assignors that the broker runs for consumer groups (KIP-848). An assignor decides which
 // member should get which partition.
 //
-// The assignors identify topics, subscriptions and members by numbers. Members with the same topics share one subscription. The
-// work therefore grows with the number of partitions and the sizes of the distinct subscriptions, and not with members times
-// topics.
+// The assignors identify topics, subscriptions and members by numbers. Members with the same topics
+// share one subscription. The work therefore grows with the number of partitions and the sizes of
+// the distinct subscriptions, and not with members times topics.
 #pragma once
 
 #include <compare>
@@ -35,12 +35,12 @@ struct AssignmentProblem {
   std::vector<Member> members;
 };
 
-/// Makes the shares as equal in size as the subscriptions allow. A member keeps its previous partitions unless the balance
-/// requires that they move.
+/// Makes the shares as equal in size as the subscriptions allow. A member keeps its previous
+/// partitions unless the balance requires that they move.
 std::vector<Share> assign_uniform(const AssignmentProblem& problem);
 
-/// Divides each topic into consecutive ranges, one for each subscriber, in the order of the members. The first ranges are the
-/// longer ones.
+/// Divides each topic into consecutive ranges, one for each subscriber, in the order of the
+/// members. The first ranges are the longer ones.
 std::vector<Share> assign_range(const AssignmentProblem& problem);
 
 }  // namespace faultline::group

@@ -8,15 +8,16 @@
 namespace faultline::group {
 
 std::size_t ClassicMember::bytes() const {
-  return 256 + 2 * (bytes_of(id) + bytes_of(instance_id)) + client_id.size() + client_host.size() + bytes_of(terms.protocols) +
-         assignment.size();
+  return 256 + 2 * (bytes_of(id) + bytes_of(instance_id)) + client_id.size() + client_host.size() +
+         bytes_of(terms.protocols) + assignment.size();
 }
 
 std::size_t ClassicMember::record_bytes() const {
   std::size_t offer_bytes = 0;
-  for (const auto& [name, metadata] : terms.protocols) offer_bytes = std::max(offer_bytes, name.size() + metadata.size());
-  return 24 + id.size() + (instance_id ? instance_id->size() : 0) + client_id.size() + client_host.size() + offer_bytes +
-         assignment.size();
+  for (const auto& [name, metadata] : terms.protocols)
+    offer_bytes = std::max(offer_bytes, name.size() + metadata.size());
+  return 24 + id.size() + (instance_id ? instance_id->size() : 0) + client_id.size() +
+         client_host.size() + offer_bytes + assignment.size();
 }
 
 ClassicGroup::ClassicGroup(GroupContext& context, ClassicValue stored)
@@ -30,8 +31,8 @@ ClassicGroup::ClassicGroup(GroupContext& context, ClassicValue stored)
   for (const ClassicMemberValue& value : stored_->members) {
     if (members_.find(value.member_id) != nullptr) continue;
     ClassicTerms terms{value.session_timeout_ms, {{protocol_, value.subscription}}};
-    renew(context, add({value.member_id, value.instance_id, value.client_id, value.client_host, value.rebalance_timeout_ms,
-                        std::move(terms), value.assignment}));
+    renew(context, add({value.member_id, value.instance_id, value.client_id, value.client_host,
+                        value.rebalance_timeout_ms, std::move(terms), value.assignment}));
   }
   stored_bytes_ = member_bytes_;
   if (state_ == State::stable && !stored_->leader) prepare_rebalance(context);
@@ -49,12 +50,14 @@ Outcome<> ClassicGroup::heartbeat(GroupContext& context, const Claim& claim) {
   return {};
 }
 
-Outcome<> ClassicGroup::leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id) {
+Outcome<> ClassicGroup::leave(GroupContext& context, const std::string& member_id,
+                              const InstanceId& instance_id) {
   remove(context, *TRY(members_.identify_leaver(member_id, instance_id)));
   return {};
 }
 
-Outcome<> ClassicGroup::check_commit(GroupContext& context, const Claim& claim, bool transactional) {
+Outcome<> ClassicGroup::check_commit(GroupContext& context, const Claim& claim,
+                                     bool transactional) {
   ClassicMember* member = TRY(current_member(claim));
   if (transactional) return {};
   if (state_ == State::completing) return ApiError(ErrorCode::rebalance_in_progress);
@@ -100,7 +103,8 @@ void ClassicGroup::remove(GroupContext& context, ClassicMember& member) {
   prepare_rebalance(context);
 }
 
-// A member cannot send heartbeats while it waits for a response, so its session timer restarts when it gets the response.
+// A member cannot send heartbeats while it waits for a response, so its session timer restarts when
+// it gets the response.
 void ClassicGroup::renew(GroupContext& context, ClassicMember& member) {
   if (member.joining == no_request && member.syncing == no_request)
     member.expires = context.timer(member.terms.session_timeout_ms);
@@ -109,7 +113,8 @@ void ClassicGroup::renew(GroupContext& context, ClassicMember& member) {
 void ClassicGroup::turn_away(GroupContext& context, ClassicMember& member, ErrorCode why) {
   if (member.joining == no_request && member.syncing == no_request) return;
   if (member.joining != no_request) --joined_count_;
-  context.deferred.give(context.step, std::exchange(member.joining, no_request), join_error_response(why, member.id));
+  context.deferred.give(context.step, std::exchange(member.joining, no_request),
+                        join_error_response(why, member.id));
   context.deferred.give(context.step, std::exchange(member.syncing, no_request),
                         error_response<protocol::SyncGroupResponse>(why));
   renew(context, member);
@@ -121,11 +126,13 @@ void ClassicGroup::enter(GroupContext& context, State state) {
 }
 
 ClassicValue ClassicGroup::snapshot() const {
-  if (members_.empty()) return {protocol_type_, generation_, std::nullopt, std::nullopt, state_since_ms_, {}};
+  if (members_.empty())
+    return {protocol_type_, generation_, std::nullopt, std::nullopt, state_since_ms_, {}};
   ClassicValue value{protocol_type_, generation_, protocol_, leader_, state_since_ms_, {}};
   for (const auto& [id, member] : members_) {
-    value.members.push_back({id, member.instance_id, member.client_id, member.client_host, member.rebalance_timeout_ms,
-                             member.terms.session_timeout_ms, find_protocol(member.terms.protocols, protocol_)->metadata,
+    value.members.push_back({id, member.instance_id, member.client_id, member.client_host,
+                             member.rebalance_timeout_ms, member.terms.session_timeout_ms,
+                             find_protocol(member.terms.protocols, protocol_)->metadata,
                              member.assignment});
   }
   return value;
@@ -156,7 +163,8 @@ std::optional<std::set<std::string>> ClassicGroup::subscribed_topics() const {
   std::size_t names = 0;
   for (const auto& [id, member] : members_) {
     if (protocol_type_ != protocol::consumer_protocol_type) return std::nullopt;
-    const auto subscription = protocol::decode_subscription(member.terms.protocols.front().metadata);
+    const auto subscription =
+        protocol::decode_subscription(member.terms.protocols.front().metadata);
     constexpr std::size_t topics_max = 100'000;
     if (!subscription || topics.size() > topics_max || names > topic_names_max) return std::nullopt;
     names += subscription->topics.size() + subscription->owned_partitions.size();
@@ -168,9 +176,11 @@ std::optional<std::set<std::string>> ClassicGroup::subscribed_topics() const {
 void ClassicGroup::describe(protocol::DescribeGroupsResponse::Group& description) const {
   if (state_ == State::stable) description.protocol_data = protocol_;
   for (const auto& [id, member] : members_) {
-    description.members.push_back({id, member.instance_id, member.client_id, member.client_host, {}, member.assignment});
+    description.members.push_back(
+        {id, member.instance_id, member.client_id, member.client_host, {}, member.assignment});
     if (state_ != State::stable) continue;
-    description.members.back().member_metadata = find_protocol(member.terms.protocols, protocol_)->metadata;
+    description.members.back().member_metadata =
+        find_protocol(member.terms.protocols, protocol_)->metadata;
   }
 }
 

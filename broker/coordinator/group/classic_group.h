@@ -1,11 +1,13 @@
-// ClassicGroup: a group whose members agree on a generation and a leader. The leader computes the assignment, and the broker only
-// forwards its bytes to the members.
+// ClassicGroup: a group whose members agree on a generation and a leader. The leader computes the
+// assignment, and the broker only forwards its bytes to the members.
 //
-//   empty -> preparing (collects JoinGroup) -> completing (waits for the leader's SyncGroup) -> stable
+//   empty -> preparing (collects JoinGroup) -> completing (waits for the leader's SyncGroup) ->
+//   stable
 //
-// The coordinator writes the group's record when a rebalance ends. A new coordinator can continue from that record, because no
-// member has received an assignment of a later generation. Sources: KIP-62 (session and rebalance timeouts), KIP-134 (initial
-// rebalance delay), KIP-345 and KIP-814 (static members).
+// The coordinator writes the group's record when a rebalance ends. A new coordinator can continue
+// from that record, because no member has received an assignment of a later generation. Sources:
+// KIP-62 (session and rebalance timeouts), KIP-134 (initial rebalance delay), KIP-345 and KIP-814
+// (static members).
 #pragma once
 
 #include <algorithm>
@@ -36,7 +38,8 @@ struct ClassicMember {
   bool synced = true;  // False while the group waits for the member's SyncGroup in this generation.
 
   std::size_t bytes() const;
-  /// An upper bound on the member's part of the group's record, whichever protocol the group chooses.
+  /// An upper bound on the member's part of the group's record, whichever protocol the group
+  /// chooses.
   std::size_t record_bytes() const;
 };
 
@@ -48,12 +51,15 @@ class ClassicGroup {
   /// Restores the group from its record. The session timers of all members start now.
   ClassicGroup(GroupContext& context, ClassicValue stored);
 
-  /// join() and sync() respond through DeferredResponses, in this step or a later one, unless they return an error.
+  /// join() and sync() respond through DeferredResponses, in this step or a later one, unless they
+  /// return an error.
   Outcome<> join(GroupContext& context, const Join& join);
-  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id);
+  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request,
+                 RequestId request_id);
   Outcome<> heartbeat(GroupContext& context, const Claim& claim);
   /// The caller calls advance() when all members of the request have left.
-  Outcome<> leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id);
+  Outcome<> leave(GroupContext& context, const std::string& member_id,
+                  const InstanceId& instance_id);
   /// Completes the join phase of the rebalance if there is no member left to wait for.
   void advance(GroupContext& context);
   Outcome<> check_commit(GroupContext& context, const Claim& claim, bool transactional);
@@ -98,7 +104,8 @@ class ClassicGroup {
   std::string elect_leader() const;
   std::string elect_protocol() const;
   std::int32_t rebalance_timeout_ms() const;
-  protocol::JoinGroupResponse join_response(const ClassicMember& member, const std::string& leader) const;
+  protocol::JoinGroupResponse join_response(const ClassicMember& member,
+                                            const std::string& leader) const;
   void respond_to_sync(GroupContext& context, ClassicMember& member);
 
   // Durable while the group is empty or stable.
@@ -114,7 +121,8 @@ class ClassicGroup {
   ProtocolSupport support_;
   std::size_t joined_count_ = 0;
   Time phase_ends_ = no_deadline;  // The deadline for members to join or to sync.
-  std::optional<Time> gathers_until_;  // The first rebalance waits for more members until this time.
+  /// The first rebalance waits for more members until this time.
+  std::optional<Time> gathers_until_;
   std::size_t member_bytes_ = 0;
   std::size_t record_bytes_ = 0;  // The size of the members' part of the group's record.
   std::size_t stored_bytes_ = 0;

@@ -12,7 +12,8 @@
 namespace faultline::group {
 namespace {
 
-/// A new member has no session timer yet. Without this timeout, it would stay for the whole rebalance after its client has gone.
+/// A new member has no session timer yet. Without this timeout, it would stay for the whole
+/// rebalance after its client has gone.
 constexpr std::int64_t first_join_timeout_ms = 300'000;
 
 std::set<std::string> topics_in(const Protocol& offer) {
@@ -25,8 +26,9 @@ std::set<std::string> topics_in(const Protocol& offer) {
 
 Outcome<> ClassicGroup::join(GroupContext& context, const Join& join) {
   const protocol::JoinGroupRequest& request = join.request;
-  ClassicMember* known =
-      request.group_instance_id ? members_.find_instance(request.group_instance_id) : members_.find(request.member_id);
+  ClassicMember* known = request.group_instance_id
+                             ? members_.find_instance(request.group_instance_id)
+                             : members_.find(request.member_id);
   if (known == nullptr && std::ssize(members_) >= context.config.group_max_size) {
     context.promised.remove(request.member_id);
     advance(context);
@@ -38,12 +40,15 @@ Outcome<> ClassicGroup::join(GroupContext& context, const Join& join) {
     return ApiError(ErrorCode::inconsistent_group_protocol);
   }
   if (PromisedIds::needed_by(join)) return context.promised.promise(context, join);
-  if (request.member_id.empty() || context.promised.expects(join)) return admit(context, join, known);
+  if (request.member_id.empty() || context.promised.expects(join))
+    return admit(context, join, known);
 
   TRY(members_.identify(request.member_id, request.group_instance_id));
-  // The leader joins a stable group when it wants to compute a new assignment. If another member joins with unchanged protocols,
-  // it has only lost the previous response, so no rebalance is needed.
-  const bool rebalances = state_ == State::preparing || (state_ == State::stable && known->id == leader_);
+  // The leader joins a stable group when it wants to compute a new assignment. If another member
+  // joins with unchanged protocols, it has only lost the previous response, so no rebalance is
+  // needed.
+  const bool rebalances =
+      state_ == State::preparing || (state_ == State::stable && known->id == leader_);
   if (rebalances || known->terms.protocols != join.protocols) return admit(context, join, known);
   renew(context, *known);
   context.deferred.give(context.step, join.request_id, join_response(*known, leader_));
@@ -71,15 +76,18 @@ Outcome<> ClassicGroup::admit(GroupContext& context, const Join& join, ClassicMe
   const bool quietly = !is_new && gets_id && can_return_quietly(*known, join);
   const std::string leader_before = leader_;
   if (!is_new) {
-    turn_away(context, *known, gets_id ? ErrorCode::fenced_instance_id : ErrorCode::rebalance_in_progress);
+    turn_away(context, *known,
+              gets_id ? ErrorCode::fenced_instance_id : ErrorCode::rebalance_in_progress);
     if (take(*known).id == leader_) leader_ = fresh.id;
   }
   ClassicMember& member = add(std::move(fresh));
   if (quietly && elect_protocol() == protocol_) {
     if (state_ == State::stable) store(context);
     renew(context, member);
-    // Before version 9 the response cannot tell the leader to skip the assignment, so it names the previous leader id instead.
-    protocol::JoinGroupResponse response = join_response(member, join.client.version >= 9 ? leader_ : leader_before);
+    // Before version 9 the response cannot tell the leader to skip the assignment, so it names the
+    // previous leader id instead.
+    protocol::JoinGroupResponse response =
+        join_response(member, join.client.version >= 9 ? leader_ : leader_before);
     response.skip_assignment = response.leader == member.id;
     context.deferred.give(context.step, join.request_id, std::move(response));
     return {};
@@ -96,11 +104,14 @@ Outcome<> ClassicGroup::admit(GroupContext& context, const Join& join, ClassicMe
   return {};
 }
 
-/// Limits the size of the group's record, because each restart of a static member writes the whole record again. A group that was
-/// already above the limit when it was loaded keeps working, but cannot grow.
-Outcome<> ClassicGroup::check_record(GroupContext& context, std::size_t removed, std::size_t added) const {
+/// Limits the size of the group's record, because each restart of a static member writes the whole
+/// record again. A group that was already above the limit when it was loaded keeps working, but
+/// cannot grow.
+Outcome<> ClassicGroup::check_record(GroupContext& context, std::size_t removed,
+                                     std::size_t added) const {
   if (added <= removed) return {};
-  return context.check_write(context.group_id.size() + record_bytes_ - removed + added, "the group's record");
+  return context.check_write(context.group_id.size() + record_bytes_ - removed + added,
+                             "the group's record");
 }
 
 /// Returns whether a restarted static member can keep its assignment without a rebalance.
@@ -113,8 +124,8 @@ bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& jo
          topics_in(known.terms.protocols.front()) == topics_in(join.protocols.front());
 }
 
-// A coordinator that takes over during the rebalance must know the new member id of the instance. Otherwise it would respond with
-// FENCED_INSTANCE_ID, which is fatal for clients.
+// A coordinator that takes over during the rebalance must know the new member id of the instance.
+// Otherwise it would respond with FENCED_INSTANCE_ID, which is fatal for clients.
 void ClassicGroup::store_member_id(GroupContext& context, const ClassicMember& member) {
   if (!stored_) return;
   for (ClassicMemberValue& value : stored_->members) {
@@ -139,13 +150,15 @@ void ClassicGroup::advance(GroupContext& context) {
     // A static member stays in the group until its session expires.
     for (auto at = members_.begin(); at != members_.end();) {
       ClassicMember& member = (at++)->second;
-      if (member.joining == no_request && !member.instance_id) context.note(Note::expelled, generation_, take(member).id);
+      if (member.joining == no_request && !member.instance_id)
+        context.note(Note::expelled, generation_, take(member).id);
     }
     if (joined_count_ > 0 || members_.empty()) return complete_join(context);
     constexpr std::int32_t wait_ms_min = 1000;
     phase_ends_ = context.timer(std::max(rebalance_timeout_ms(), wait_ms_min));
   } else {
-    const bool all_joined = !gathers_until_ && joined_count_ == members_.size() && context.promised.empty();
+    const bool all_joined =
+        !gathers_until_ && joined_count_ == members_.size() && context.promised.empty();
     if (members_.empty() || all_joined) complete_join(context);
   }
 }
@@ -168,7 +181,8 @@ void ClassicGroup::complete_join(GroupContext& context) {
   for (auto& [id, member] : members_) {
     member.synced = member.joining == no_request;
     if (member.synced) continue;
-    context.deferred.give(context.step, std::exchange(member.joining, no_request), join_response(member, leader_));
+    context.deferred.give(context.step, std::exchange(member.joining, no_request),
+                          join_response(member, leader_));
     renew(context, member);
   }
 }
@@ -188,17 +202,22 @@ std::string ClassicGroup::elect_leader() const {
 /// Each member votes for the first of its protocols that all members support.
 std::string ClassicGroup::elect_protocol() const {
   std::map<std::string_view, std::size_t> votes;
-  for (const auto& [id, member] : members_) ++votes[support_.first_common(member.terms.protocols)->name];
-  return std::string(std::max_element(votes.begin(), votes.end(), [](auto a, auto b) { return a.second < b.second; })->first);
+  for (const auto& [id, member] : members_)
+    ++votes[support_.first_common(member.terms.protocols)->name];
+  return std::string(std::max_element(votes.begin(), votes.end(), [](auto a, auto b) {
+                       return a.second < b.second;
+                     })->first);
 }
 
 std::int32_t ClassicGroup::rebalance_timeout_ms() const {
   std::int32_t longest = 0;
-  for (const auto& [id, member] : members_) longest = std::max(longest, member.rebalance_timeout_ms);
+  for (const auto& [id, member] : members_)
+    longest = std::max(longest, member.rebalance_timeout_ms);
   return longest;
 }
 
-protocol::JoinGroupResponse ClassicGroup::join_response(const ClassicMember& member, const std::string& leader) const {
+protocol::JoinGroupResponse ClassicGroup::join_response(const ClassicMember& member,
+                                                        const std::string& leader) const {
   protocol::JoinGroupResponse response{.generation_id = generation_,
                                        .protocol_type = protocol_type_,
                                        .protocol_name = protocol_,
@@ -207,16 +226,21 @@ protocol::JoinGroupResponse ClassicGroup::join_response(const ClassicMember& mem
                                        .members = {}};
   if (member.id != leader) return response;
   for (const auto& [id, other] : members_) {
-    response.members.push_back({id, other.instance_id, find_protocol(other.terms.protocols, protocol_)->metadata});
+    response.members.push_back(
+        {id, other.instance_id, find_protocol(other.terms.protocols, protocol_)->metadata});
   }
   return response;
 }
 
-Outcome<> ClassicGroup::sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id) {
-  ClassicMember& member = *TRY(current_member({request.member_id, request.group_instance_id, request.generation_id}));
-  if (request.protocol_type.value_or(protocol_type_) != protocol_type_) return ApiError(ErrorCode::inconsistent_group_protocol);
+Outcome<> ClassicGroup::sync(GroupContext& context, const protocol::SyncGroupRequest& request,
+                             RequestId request_id) {
+  ClassicMember& member =
+      *TRY(current_member({request.member_id, request.group_instance_id, request.generation_id}));
+  if (request.protocol_type.value_or(protocol_type_) != protocol_type_)
+    return ApiError(ErrorCode::inconsistent_group_protocol);
   if (state_ == State::preparing) return ApiError(ErrorCode::rebalance_in_progress);
-  if (request.protocol_name.value_or(protocol_) != protocol_) return ApiError(ErrorCode::inconsistent_group_protocol);
+  if (request.protocol_name.value_or(protocol_) != protocol_)
+    return ApiError(ErrorCode::inconsistent_group_protocol);
   if (state_ == State::completing && member.id == leader_) TRY(complete_sync(context, request));
   turn_away(context, member, ErrorCode::rebalance_in_progress);
   member.synced = true;
@@ -226,7 +250,8 @@ Outcome<> ClassicGroup::sync(GroupContext& context, const protocol::SyncGroupReq
   return {};
 }
 
-Outcome<> ClassicGroup::complete_sync(GroupContext& context, const protocol::SyncGroupRequest& request) {
+Outcome<> ClassicGroup::complete_sync(GroupContext& context,
+                                      const protocol::SyncGroupRequest& request) {
   std::map<std::string_view, const Blob*> assignments;
   for (const auto& [id, assignment] : request.assignments) assignments[id] = &assignment;
   std::size_t removed = 0;
@@ -258,9 +283,10 @@ Outcome<> ClassicGroup::complete_sync(GroupContext& context, const protocol::Syn
 }
 
 void ClassicGroup::respond_to_sync(GroupContext& context, ClassicMember& member) {
-  context.deferred.give(
-      context.step, std::exchange(member.syncing, no_request),
-      protocol::SyncGroupResponse{.protocol_type = protocol_type_, .protocol_name = protocol_, .assignment = member.assignment});
+  context.deferred.give(context.step, std::exchange(member.syncing, no_request),
+                        protocol::SyncGroupResponse{.protocol_type = protocol_type_,
+                                                    .protocol_name = protocol_,
+                                                    .assignment = member.assignment});
   renew(context, member);
 }
 

@@ -15,17 +15,24 @@ std::size_t key_bytes(const GroupContext& context, const ConsumerMember& member)
 /// The group id and the member id count three times, because they are in the keys of three records.
 std::size_t member_bytes(const GroupContext& context, const ConsumerMember& member) {
   const Profile& profile = member.profile;
-  return 3 * key_bytes(context, member) + 2 * bytes_of(member.instance_id) + bytes_of(profile.rack_id) +
-         profile.client_id.size() + profile.client_host.size() + (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
+  return 3 * key_bytes(context, member) + 2 * bytes_of(member.instance_id) +
+         bytes_of(profile.rack_id) + profile.client_id.size() + profile.client_host.size() +
+         (profile.classic ? 2 * bytes_of(profile.classic->protocols) : 0);
 }
 
 }  // namespace
 
 MemberValue ConsumerMember::value() const {
   const auto& [topics, pattern] = subscription->first;
-  return {
-      instance_id,      profile.rack_id, profile.client_id, profile.client_host, topics, pattern, profile.rebalance_timeout_ms,
-      profile.assignor, profile.classic};
+  return {instance_id,
+          profile.rack_id,
+          profile.client_id,
+          profile.client_host,
+          topics,
+          pattern,
+          profile.rebalance_timeout_ms,
+          profile.assignor,
+          profile.classic};
 }
 
 bool ConsumerGroup::restore(GroupContext& context, const Key& key, Value value) {
@@ -36,8 +43,9 @@ bool ConsumerGroup::restore(GroupContext& context, const Key& key, Value value) 
   } else if (auto* pattern = std::get_if<PatternValue>(&value)) {
     return subscriptions_.restore(key.name, std::move(*pattern));
   } else if (auto* stored = std::get_if<MemberValue>(&value)) {
-    Profile profile{stored->rack_id,  stored->client_id,         stored->client_host, stored->rebalance_timeout_ms,
-                    stored->assignor, std::move(stored->classic)};
+    Profile profile{stored->rack_id,     stored->client_id,
+                    stored->client_host, stored->rebalance_timeout_ms,
+                    stored->assignor,    std::move(stored->classic)};
     renew(context, add(context, {key.name, stored->instance_id, std::move(profile)},
                        Subscription::of(std::move(stored->topics), stored->pattern.value_or(""))));
   } else if (ConsumerMember* member = members_.find(key.name); member == nullptr) {
@@ -46,12 +54,14 @@ bool ConsumerGroup::restore(GroupContext& context, const Key& key, Value value) 
     aim(*member, partitions_in(target->topics));
   } else {
     hold(*member, Holding::of(std::get<CurrentValue>(value)));
-    if (!member->holding.revoking.empty()) member->must_act_by = context.timer(member->profile.rebalance_timeout_ms);
+    if (!member->holding.revoking.empty())
+      member->must_act_by = context.timer(member->profile.rebalance_timeout_ms);
   }
   return true;
 }
 
-ConsumerMember& ConsumerGroup::add(const GroupContext& context, ConsumerMember member, Subscription subscription) {
+ConsumerMember& ConsumerGroup::add(const GroupContext& context, ConsumerMember member,
+                                   Subscription subscription) {
   member.subscription = subscriptions_.add(context, std::move(subscription));
   member_bytes_ += member_bytes(context, member);
   key_bytes_ += key_bytes(context, member);
@@ -59,7 +69,8 @@ ConsumerMember& ConsumerGroup::add(const GroupContext& context, ConsumerMember m
   return members_.add(std::move(member));
 }
 
-/// Removes the member from the roster only. The caller must release or reuse its subscription and its partitions.
+/// Removes the member from the roster only. The caller must release or reuse its subscription and
+/// its partitions.
 ConsumerMember ConsumerGroup::take(GroupContext& context, ConsumerMember& member) {
   member_bytes_ -= member_bytes(context, member);
   key_bytes_ -= key_bytes(context, member);
@@ -67,17 +78,21 @@ ConsumerMember ConsumerGroup::take(GroupContext& context, ConsumerMember& member
   return members_.take(member);
 }
 
-/// Adds `fresh` to the group. If `known` is not null, `fresh` replaces that member and inherits its partitions.
-Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMember fresh, Subscription subscription,
-                                              ConsumerMember* known) {
+/// Adds `fresh` to the group. If `known` is not null, `fresh` replaces that member and inherits its
+/// partitions.
+Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMember fresh,
+                                              Subscription subscription, ConsumerMember* known) {
   if (known == nullptr && std::ssize(members_) >= context.config.group_consumer_max_size) {
-    return ApiError(ErrorCode::group_max_size_reached, "the group has group.consumer.max.size members");
+    return ApiError(ErrorCode::group_max_size_reached,
+                    "the group has group.consumer.max.size members");
   }
   const bool same_id = known != nullptr && known->id == fresh.id;
-  if (same_id && known->profile == fresh.profile && known->subscription->first == subscription) return known;
+  if (same_id && known->profile == fresh.profile && known->subscription->first == subscription)
+    return known;
   TRY(check_records(context, fresh, subscription, known));
   TRY(context.grow(known == nullptr ? 0 : bare_member_bytes + member_bytes(context, *known),
-                   bare_member_bytes + member_bytes(context, fresh) + subscriptions_.bytes_to_add(context, subscription)));
+                   bare_member_bytes + member_bytes(context, fresh) +
+                       subscriptions_.bytes_to_add(context, subscription)));
 
   if (known != nullptr && !same_id) erase_records(context, *known);
   ConsumerMember before = known == nullptr ? ConsumerMember() : take(context, *known);
@@ -91,21 +106,26 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
     context.write(RecordType::target, member.id, TargetValue{by_topic<TopicShare>(member.target)});
     context.write(RecordType::current, member.id, member.holding.value());
   }
-  if (member.subscription != before.subscription || member.profile.assignor != before.profile.assignor) raise_epoch(context);
+  if (member.subscription != before.subscription ||
+      member.profile.assignor != before.profile.assignor)
+    raise_epoch(context);
   if (before.subscription != nullptr) subscriptions_.remove(context, before.subscription);
   return &member;
 }
 
-/// Limits the size of the records, because a heartbeat that changes one field writes the member's whole record again, and may
-/// also change the target of every member.
-Outcome<> ConsumerGroup::check_records(GroupContext& context, const ConsumerMember& fresh, const Subscription& subscription,
+/// Limits the size of the records, because a heartbeat that changes one field writes the member's
+/// whole record again, and may also change the target of every member.
+Outcome<> ConsumerGroup::check_records(GroupContext& context, const ConsumerMember& fresh,
+                                       const Subscription& subscription,
                                        const ConsumerMember* known) const {
-  TRY(context.check_write(member_bytes(context, fresh) + record_bytes(subscription.topics) + subscription.pattern.size(),
+  TRY(context.check_write(member_bytes(context, fresh) + record_bytes(subscription.topics) +
+                              subscription.pattern.size(),
                           "the member's record"));
   const std::size_t replaced = known == nullptr ? 0 : key_bytes(context, *known);
   if (key_bytes(context, fresh) <= replaced) return {};
   // The keys may use half of the size limit. The other half is for the partitions.
-  return context.check_write(2 * (key_bytes_ - replaced + key_bytes(context, fresh)), "the targets of all members");
+  return context.check_write(2 * (key_bytes_ - replaced + key_bytes(context, fresh)),
+                             "the targets of all members");
 }
 
 void ConsumerGroup::remove(GroupContext& context, ConsumerMember& member) {
@@ -117,14 +137,16 @@ void ConsumerGroup::remove(GroupContext& context, ConsumerMember& member) {
 }
 
 void ConsumerGroup::erase_records(GroupContext& context, const ConsumerMember& member) {
-  for (const RecordType type : {RecordType::current, RecordType::target, RecordType::member}) context.erase(type, member.id);
+  for (const RecordType type : {RecordType::current, RecordType::target, RecordType::member})
+    context.erase(type, member.id);
 }
 
 void ConsumerGroup::renew(GroupContext& context, ConsumerMember& member) {
   const std::optional<ClassicTerms>& classic = member.profile.classic;
-  member.expires =
-      context.timer(classic ? classic->session_timeout_ms
-                            : effective_group_config(context.config, context.step.image, context.group_id).session_timeout_ms);
+  member.expires = context.timer(
+      classic ? classic->session_timeout_ms
+              : effective_group_config(context.config, context.step.image, context.group_id)
+                    .session_timeout_ms);
 }
 
 void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
@@ -134,25 +156,29 @@ void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
 }
 
 /// Returns whether the member's epoch, state or partitions have changed.
-bool ConsumerGroup::reconcile(GroupContext& context, ConsumerMember& member, std::int32_t known_epoch,
-                              const std::optional<Partitions>& reported) {
-  std::optional<Holding> next = ownership_.next(member.holding, member.target, target_epoch_, reported);
+bool ConsumerGroup::reconcile(GroupContext& context, ConsumerMember& member,
+                              std::int32_t known_epoch, const std::optional<Partitions>& reported) {
+  std::optional<Holding> next =
+      ownership_.next(member.holding, member.target, target_epoch_, reported);
   if (!next) return false;
   next->previous_epoch = known_epoch;
-  member.must_act_by = next->revoking.empty() ? no_deadline : context.timer(member.profile.rebalance_timeout_ms);
+  member.must_act_by =
+      next->revoking.empty() ? no_deadline : context.timer(member.profile.rebalance_timeout_ms);
   hold(member, std::move(*next));
   context.write(RecordType::current, member.id, member.holding.value());
   return true;
 }
 
-Outcome<> ConsumerGroup::leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id) {
+Outcome<> ConsumerGroup::leave(GroupContext& context, const std::string& member_id,
+                               const InstanceId& instance_id) {
   remove(context, *TRY(members_.identify_leaver(member_id, instance_id)));
   return {};
 }
 
-// An offset commit may be in flight while a heartbeat raises the member's epoch. The group accepts the old epoch if the member
-// has owned all committed partitions since that epoch (KIP-1251).
-Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs) {
+// An offset commit may be in flight while a heartbeat raises the member's epoch. The group accepts
+// the old epoch if the member has owned all committed partitions since that epoch (KIP-1251).
+Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& partitions,
+                                      bool transactional, bool knows_epochs) {
   const ConsumerMember& member = *TRY(members_.identify(claim.member_id, std::nullopt));
   const bool as_generation = (transactional && !knows_epochs) || member.profile.classic;
   if (!as_generation && !knows_epochs) return ApiError(ErrorCode::unsupported_version);
@@ -160,14 +186,17 @@ Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& part
     return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;
   };
   if (claim.generation == member.holding.epoch) return {};
-  if (claim.generation < member.holding.epoch && std::all_of(partitions.begin(), partitions.end(), owned_then)) return {};
+  if (claim.generation < member.holding.epoch &&
+      std::all_of(partitions.begin(), partitions.end(), owned_then))
+    return {};
   return ApiError(as_generation ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
 }
 
 Outcome<> ConsumerGroup::check_fetch(const std::string& member_id, std::int32_t epoch) {
   const ConsumerMember& member = *TRY(members_.identify(member_id, std::nullopt));
   if (epoch == member.holding.epoch) return {};
-  return ApiError(member.profile.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);
+  return ApiError(member.profile.classic ? ErrorCode::illegal_generation
+                                         : ErrorCode::stale_member_epoch);
 }
 
 void ConsumerGroup::tick(GroupContext& context) {
@@ -210,7 +239,8 @@ std::string_view ConsumerGroup::state_name() const {
   if (members_.empty()) return "Empty";
   if (group_.epoch != target_epoch_) return "Assigning";
   for (const auto& [id, member] : members_) {
-    if (member.holding.state != MemberState::stable || member.holding.epoch != target_epoch_) return "Reconciling";
+    if (member.holding.state != MemberState::stable || member.holding.epoch != target_epoch_)
+      return "Reconciling";
   }
   return "Stable";
 }
@@ -220,7 +250,8 @@ void ConsumerGroup::describe(const BrokerConfig& config, const metadata::Cluster
   using Response = protocol::ConsumerGroupDescribeResponse;
   const auto named = [&](const Partitions& partitions) {
     auto topics = by_topic<Response::TopicPartitions>(partitions);
-    std::erase_if(topics, [&](const auto& topic) { return image.topic(topic.topic_id) == nullptr; });
+    std::erase_if(topics,
+                  [&](const auto& topic) { return image.topic(topic.topic_id) == nullptr; });
     for (auto& topic : topics) topic.topic_name = image.topic(topic.topic_id)->name;
     return Response::Assignment{std::move(topics)};
   };
@@ -232,9 +263,10 @@ void ConsumerGroup::describe(const BrokerConfig& config, const metadata::Cluster
   for (const auto& [id, member] : members_) {
     const Profile& profile = member.profile;
     const auto& [topics, pattern] = member.subscription->first;
-    description.members.push_back({id, member.instance_id, profile.rack_id, member.holding.epoch, profile.client_id,
-                                   profile.client_host, topics, pattern, named(partitions_in(member.holding.assigned)),
-                                   named(member.target), static_cast<std::int8_t>(profile.classic ? 0 : 1)});
+    description.members.push_back(
+        {id, member.instance_id, profile.rack_id, member.holding.epoch, profile.client_id,
+         profile.client_host, topics, pattern, named(partitions_in(member.holding.assigned)),
+         named(member.target), static_cast<std::int8_t>(profile.classic ? 0 : 1)});
   }
 }
 

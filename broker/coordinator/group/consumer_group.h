@@ -1,9 +1,10 @@
 // ConsumerGroup: a group whose partitions the broker assigns (KIP-848).
 //
-// The group epoch rises when the members, their subscriptions or the subscribed topics change. The next heartbeat computes the
-// target assignment for that epoch. Each member then moves towards its target with its own heartbeats (ownership.h). All state
-// except the timers is stored in the log. Members of the classic protocol can take part, so that a group can change its protocol
-// one member at a time.
+// The group epoch rises when the members, their subscriptions or the subscribed topics change. The
+// next heartbeat computes the target assignment for that epoch. Each member then moves towards its
+// target with its own heartbeats (ownership.h). All state except the timers is stored in the log.
+// Members of the classic protocol can take part, so that a group can change its protocol one member
+// at a time.
 #pragma once
 
 #include <memory>
@@ -27,12 +28,13 @@ class ClassicGroup;
 /// Member epochs that have a special meaning in a heartbeat.
 inline constexpr std::int32_t joining_epoch = 0;
 inline constexpr std::int32_t leaving_epoch = -1;
-inline constexpr std::int32_t away_epoch = -2;  // The epoch of a static member that has left and will come back.
+/// The epoch of a static member that has left and will come back.
+inline constexpr std::int32_t away_epoch = -2;
 
 /// Validates the parts of the request that do not depend on the group's state.
 /// Errors: INVALID_REQUEST, UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION.
-Outcome<> check_heartbeat(const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client,
-                          const BrokerConfig& config);
+Outcome<> check_heartbeat(const protocol::ConsumerGroupHeartbeatRequest& request,
+                          const Client& client, const BrokerConfig& config);
 
 /// The properties that a member reports about itself, apart from its subscription.
 struct Profile {
@@ -55,8 +57,10 @@ struct ConsumerMember {
   Holding holding = {};
 
   Time expires = no_deadline;
-  Time must_act_by = no_deadline;  // The deadline to revoke partitions or, for a classic member, to join or sync.
-  Time remind_at = no_deadline;  // The time to resend an assignment that the member has not acknowledged.
+  /// The deadline to revoke partitions or, for a classic member, to join or sync.
+  Time must_act_by = no_deadline;
+  /// The time to resend an assignment that the member has not acknowledged.
+  Time remind_at = no_deadline;
 
   MemberValue value() const;
 };
@@ -67,13 +71,15 @@ class ConsumerGroup {
   /// Returns: false if the record refers to a member or a pattern that does not exist.
   bool restore(GroupContext& context, const Key& key, Value value);
 
-  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(GroupContext& context,
-                                                              const protocol::ConsumerGroupHeartbeatRequest& request,
-                                                              const Client& client);
-  Outcome<> leave(GroupContext& context, const std::string& member_id, const InstanceId& instance_id);
+  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(
+      GroupContext& context, const protocol::ConsumerGroupHeartbeatRequest& request,
+      const Client& client);
+  Outcome<> leave(GroupContext& context, const std::string& member_id,
+                  const InstanceId& instance_id);
   /// Checks that the member may commit offsets for `partitions`. `knows_epochs` is true if the
   /// request's version supports STALE_MEMBER_EPOCH.
-  Outcome<> check_commit(const Claim& claim, const Partitions& partitions, bool transactional, bool knows_epochs);
+  Outcome<> check_commit(const Claim& claim, const Partitions& partitions, bool transactional,
+                         bool knows_epochs);
   Outcome<> check_fetch(const std::string& member_id, std::int32_t epoch);
   void tick(GroupContext& context);
   /// Removes the group's records. Requires: empty() or should_downgrade().
@@ -82,11 +88,13 @@ class ConsumerGroup {
   // These functions handle the requests of classic members (see migration.cc). They have the same
   // contracts as in ClassicGroup.
   Outcome<> join(GroupContext& context, const Join& join);
-  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request, RequestId request_id);
+  Outcome<> sync(GroupContext& context, const protocol::SyncGroupRequest& request,
+                 RequestId request_id);
   Outcome<> heartbeat(GroupContext& context, const Claim& claim);
   /// Creates a group with the members and assignments of `classic`, and writes its records.
   /// Errors: GROUP_ID_NOT_FOUND, with the reason in the message.
-  static Outcome<std::unique_ptr<ConsumerGroup>> upgraded(GroupContext& context, const ClassicGroup& classic);
+  static Outcome<std::unique_ptr<ConsumerGroup>> upgraded(GroupContext& context,
+                                                          const ClassicGroup& classic);
   bool should_downgrade(const BrokerConfig& config) const;
   /// Requires: empty() or should_downgrade().
   ClassicValue downgraded(const GroupContext& context) const;
@@ -109,11 +117,13 @@ class ConsumerGroup {
   /// The estimated memory of one member without its strings.
   static constexpr std::size_t bare_member_bytes = 640;
 
-  ConsumerMember& add(const GroupContext& context, ConsumerMember member, Subscription subscription);
+  ConsumerMember& add(const GroupContext& context, ConsumerMember member,
+                      Subscription subscription);
   ConsumerMember take(GroupContext& context, ConsumerMember& member);
-  Outcome<ConsumerMember*> enrol(GroupContext& context, ConsumerMember fresh, Subscription subscription, ConsumerMember* known);
-  Outcome<> check_records(GroupContext& context, const ConsumerMember& fresh, const Subscription& subscription,
-                          const ConsumerMember* known) const;
+  Outcome<ConsumerMember*> enrol(GroupContext& context, ConsumerMember fresh,
+                                 Subscription subscription, ConsumerMember* known);
+  Outcome<> check_records(GroupContext& context, const ConsumerMember& fresh,
+                          const Subscription& subscription, const ConsumerMember* known) const;
   void remove(GroupContext& context, ConsumerMember& member);
   static void erase_records(GroupContext& context, const ConsumerMember& member);
   void renew(GroupContext& context, ConsumerMember& member);
@@ -123,13 +133,15 @@ class ConsumerGroup {
 
   // consumer_heartbeat.cc
   Outcome<ConsumerMember*> find_joiner(const std::string& member_id, const InstanceId& instance_id);
-  Outcome<ConsumerMember*> update(GroupContext& context, const protocol::ConsumerGroupHeartbeatRequest& request,
+  Outcome<ConsumerMember*> update(GroupContext& context,
+                                  const protocol::ConsumerGroupHeartbeatRequest& request,
                                   const Client& client, ConsumerMember* known);
   Outcome<> step_out(GroupContext& context, const protocol::ConsumerGroupHeartbeatRequest& request);
 
   // consumer_target.cc
   void raise_epoch(GroupContext& context);
-  Outcome<Time> refresh(GroupContext& context, ConsumerMember& member, bool has_news, const TopicVisibility& sees = {});
+  Outcome<Time> refresh(GroupContext& context, ConsumerMember& member, bool has_news,
+                        const TopicVisibility& sees = {});
   Outcome<> update_target(GroupContext& context);
   void assign(GroupContext& context, NumberedTopics topics);
   void aim(ConsumerMember& member, Partitions target);
@@ -147,11 +159,12 @@ class ConsumerGroup {
   // Volatile.
   Ownership ownership_;
   ProtocolSupport classic_support_;
-  std::int64_t topics_as_of_ = -1;  // The value of ClusterImage::topics_as_of() when the topic hash was last compared.
+  /// The value of ClusterImage::topics_as_of() when the topic hash was last compared.
+  std::int64_t topics_as_of_ = -1;
   Time rests_until_ = Time::min();  // The earliest time for the next target computation.
   std::size_t target_count_ = 0;
   std::size_t member_bytes_ = 0;  // The total size of the members' strings.
-  std::size_t key_bytes_ = 0;  // The total size of the keys, counting one record per member.
+  std::size_t key_bytes_ = 0;     // The total size of the keys, counting one record per member.
 };
 
 }  // namespace faultline::group

@@ -1,5 +1,5 @@
-// ConsumerGroupHeartbeat: a member uses this one request to join, to report the partitions that it owns, to receive its
-// assignment, and to leave.
+// ConsumerGroupHeartbeat: a member uses this one request to join, to report the partitions that it
+// owns, to receive its assignment, and to leave.
 #include <algorithm>
 #include <utility>
 
@@ -27,13 +27,16 @@ std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Ve
   if (!is_name(request.group_id)) return "the group id is empty or too long";
   if (!is_name(request.member_id) && !(request.member_id.empty() && joins && version == 0))
     return "the member id is empty or too long";
-  if (request.instance_id && !is_name(*request.instance_id)) return "the instance id is empty or too long";
+  if (request.instance_id && !is_name(*request.instance_id))
+    return "the instance id is empty or too long";
   if (request.rack_id && !is_name(*request.rack_id)) return "the rack is empty or too long";
   if (request.member_epoch < away_epoch) return "the member epoch is below -2";
-  if (request.member_epoch == away_epoch && !request.instance_id) return "only a static member can leave for a while";
+  if (request.member_epoch == away_epoch && !request.instance_id)
+    return "only a static member can leave for a while";
 
   if (!joins) return {};
-  if (request.rebalance_timeout_ms < 0) return "a member that joins must give its rebalance timeout";
+  if (request.rebalance_timeout_ms < 0)
+    return "a member that joins must give its rebalance timeout";
   if (!request.topic_partitions || !request.topic_partitions->empty())
     return "a member that joins must report an empty list of partitions";
   if (!request.subscribed_topic_names && !request.subscribed_topic_regex)
@@ -41,36 +44,48 @@ std::string_view flaw_of(const ConsumerGroupHeartbeatRequest& request, codec::Ve
   return {};
 }
 
-/// A member that has lost a response still sends its previous epoch. The group accepts that epoch if the member reports only
-/// partitions that it owns.
-Outcome<> check_epoch(const Holding& holding, std::int32_t epoch, const std::optional<Partitions>& reported) {
+/// A member that has lost a response still sends its previous epoch. The group accepts that epoch
+/// if the member reports only partitions that it owns.
+Outcome<> check_epoch(const Holding& holding, std::int32_t epoch,
+                      const std::optional<Partitions>& reported) {
   if (epoch == holding.epoch) return {};
-  const auto is_own = [&](const TopicIdPartition& partition) { return holding.owned_since(partition).has_value(); };
-  if (epoch == holding.previous_epoch && reported && std::all_of(reported->begin(), reported->end(), is_own)) return {};
-  return ApiError(ErrorCode::fenced_member_epoch,
-                  "the member has epoch " + std::to_string(holding.epoch) + ": give all partitions up and join again");
+  const auto is_own = [&](const TopicIdPartition& partition) {
+    return holding.owned_since(partition).has_value();
+  };
+  if (epoch == holding.previous_epoch && reported &&
+      std::all_of(reported->begin(), reported->end(), is_own))
+    return {};
+  return ApiError(ErrorCode::fenced_member_epoch, "the member has epoch " +
+                                                      std::to_string(holding.epoch) +
+                                                      ": give all partitions up and join again");
 }
 
-/// A heartbeat that has timed out in the client can still arrive and change the member's assignment. The client never learns that
-/// it has missed that response. The coordinator therefore repeats the assignment once per heartbeat interval, until the member
-/// reports that it owns these partitions.
-void tell_assignment(Time now, ConsumerMember& member, bool tells, const std::optional<Partitions>& reported,
+/// A heartbeat that has timed out in the client can still arrive and change the member's
+/// assignment. The client never learns that it has missed that response. The coordinator therefore
+/// repeats the assignment once per heartbeat interval, until the member reports that it owns these
+/// partitions.
+void tell_assignment(Time now, ConsumerMember& member, bool tells,
+                     const std::optional<Partitions>& reported,
                      ConsumerGroupHeartbeatResponse& response) {
   const bool has_it = reported && *reported == partitions_in(member.holding.assigned);
   if (has_it) member.remind_at = no_deadline;
   if (!tells && now < member.remind_at) return;
   if (!has_it) member.remind_at = now + response.heartbeat_interval_ms * 1ms;
-  response.assignment = {by_topic<ConsumerGroupHeartbeatResponse::TopicPartitions>(partitions_in(member.holding.assigned))};
+  response.assignment = {by_topic<ConsumerGroupHeartbeatResponse::TopicPartitions>(
+      partitions_in(member.holding.assigned))};
 }
 
 }  // namespace
 
-Outcome<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Client& client, const BrokerConfig& config) {
+Outcome<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Client& client,
+                          const BrokerConfig& config) {
   if (const std::string_view flaw = flaw_of(request, client.version); !flaw.empty())
     return ApiError(ErrorCode::invalid_request, std::string(flaw));
   if (const auto& name = request.server_assignor) {
-    if ((*name != "uniform" && *name != "range") || config.group_consumer_assignors.find(*name) == std::string::npos) {
-      return ApiError(ErrorCode::unsupported_assignor, "the assignors of this broker are " + config.group_consumer_assignors);
+    if ((*name != "uniform" && *name != "range") ||
+        config.group_consumer_assignors.find(*name) == std::string::npos) {
+      return ApiError(ErrorCode::unsupported_assignor,
+                      "the assignors of this broker are " + config.group_consumer_assignors);
     }
   }
   if (const auto& pattern = request.subscribed_topic_regex;
@@ -81,9 +96,8 @@ Outcome<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Cl
   return {};
 }
 
-Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& context,
-                                                                 const ConsumerGroupHeartbeatRequest& request,
-                                                                 const Client& client) {
+Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(
+    GroupContext& context, const ConsumerGroupHeartbeatRequest& request, const Client& client) {
   ConsumerGroupHeartbeatResponse response;
   if (request.member_epoch < joining_epoch) {
     TRY(step_out(context, request));
@@ -108,12 +122,15 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& c
   response.member_id = member.id;
   response.member_epoch = member.holding.epoch;
   response.heartbeat_interval_ms =
-      effective_group_config(context.config, context.step.image, context.group_id).heartbeat_interval_ms;
+      effective_group_config(context.config, context.step.image, context.group_id)
+          .heartbeat_interval_ms;
   if (news_at != no_deadline) {
-    const auto soon_ms = static_cast<std::int32_t>((news_at - context.step.now + quickest_interval) / 1ms);
+    const auto soon_ms =
+        static_cast<std::int32_t>((news_at - context.step.now + quickest_interval) / 1ms);
     response.heartbeat_interval_ms = std::min(response.heartbeat_interval_ms, soon_ms);
   }
-  // After an error a client sends all fields again, because it may have missed a response. It then gets its assignment again.
+  // After an error a client sends all fields again, because it may have missed a response. It then
+  // gets its assignment again.
   const bool says_all = subscribes && reported && request.rebalance_timeout_ms >= 0;
   const bool tells = moved || says_all || request.member_epoch != member.holding.epoch;
   tell_assignment(context.step.now, member, tells, reported, response);
@@ -121,19 +138,25 @@ Outcome<ConsumerGroupHeartbeatResponse> ConsumerGroup::heartbeat(GroupContext& c
 }
 
 /// Returns the member that the joining member replaces, or nullptr.
-Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id, const InstanceId& instance_id) {
+Outcome<ConsumerMember*> ConsumerGroup::find_joiner(const std::string& member_id,
+                                                    const InstanceId& instance_id) {
   if (ConsumerMember* same = members_.find(member_id)) {
     if (same->instance_id == instance_id) return same;
     return ApiError(ErrorCode::invalid_request, "the member has joined with another instance id");
   }
   ConsumerMember* predecessor = members_.find_instance(instance_id);
-  // A static member of the classic protocol does not announce that it leaves, so it can be replaced at any time.
-  if (predecessor == nullptr || predecessor->holding.epoch == away_epoch || predecessor->profile.classic) return predecessor;
-  return ApiError(ErrorCode::unreleased_instance_id, "member " + predecessor->id + " still has this instance id");
+  // A static member of the classic protocol does not announce that it leaves, so it can be replaced
+  // at any time.
+  if (predecessor == nullptr || predecessor->holding.epoch == away_epoch ||
+      predecessor->profile.classic)
+    return predecessor;
+  return ApiError(ErrorCode::unreleased_instance_id,
+                  "member " + predecessor->id + " still has this instance id");
 }
 
 /// A field that the request leaves out is unchanged.
-Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context, const ConsumerGroupHeartbeatRequest& request,
+Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context,
+                                               const ConsumerGroupHeartbeatRequest& request,
                                                const Client& client, ConsumerMember* known) {
   const bool joins = request.member_epoch == joining_epoch;
   Profile profile = joins ? Profile() : known->profile;
@@ -142,12 +165,16 @@ Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context, const Cons
   profile.classic.reset();
   if (request.rack_id) profile.rack_id = request.rack_id;
   if (request.server_assignor) profile.assignor = request.server_assignor;
-  if (request.rebalance_timeout_ms >= 0) profile.rebalance_timeout_ms = request.rebalance_timeout_ms;
-  if (!joins && !request.subscribed_topic_names && !request.subscribed_topic_regex && profile == known->profile) return known;
+  if (request.rebalance_timeout_ms >= 0)
+    profile.rebalance_timeout_ms = request.rebalance_timeout_ms;
+  if (!joins && !request.subscribed_topic_names && !request.subscribed_topic_regex &&
+      profile == known->profile)
+    return known;
 
   const Subscription none;
   const Subscription& before = joins ? none : known->subscription->first;
-  ConsumerMember fresh{request.member_id, joins ? request.instance_id : known->instance_id, std::move(profile)};
+  ConsumerMember fresh{request.member_id, joins ? request.instance_id : known->instance_id,
+                       std::move(profile)};
   if (fresh.id.empty()) {
     const std::uint64_t high = context.step.random.next();
     fresh.id = faultline::to_string(Uuid::of(high, context.step.random.next()));
@@ -158,7 +185,8 @@ Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context, const Cons
                known);
 }
 
-Outcome<> ConsumerGroup::step_out(GroupContext& context, const ConsumerGroupHeartbeatRequest& request) {
+Outcome<> ConsumerGroup::step_out(GroupContext& context,
+                                  const ConsumerGroupHeartbeatRequest& request) {
   ConsumerMember& member = *TRY(members_.identify(request.member_id, request.instance_id));
   if (request.member_epoch == leaving_epoch) {
     remove(context, member);

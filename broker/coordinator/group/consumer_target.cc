@@ -8,10 +8,11 @@
 namespace faultline::group {
 namespace {
 
-/// After an assignment, a large group pauses about ten times as long as the computation takes. All members that join during the
-/// pause are handled by the next computation.
+/// After an assignment, a large group pauses about ten times as long as the computation takes. All
+/// members that join during the pause are handled by the next computation.
 Duration rest_after(std::size_t members, const NumberedTopics& topics) {
-  const Duration rest = 200ns * static_cast<std::int64_t>(50 * members + 20 * topics.partition_count + topics.names_seen);
+  const Duration rest = 200ns * static_cast<std::int64_t>(
+                                    50 * members + 20 * topics.partition_count + topics.names_seen);
   return rest < 5ms ? 0ms : rest;
 }
 
@@ -29,8 +30,10 @@ void ConsumerGroup::raise_epoch(GroupContext& context) {
 /// subscription (`has_news`), the group treats the member as the cause, removes the member and
 /// returns the error.
 /// Returns the time at which more work is due, or no_deadline.
-Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news, const TopicVisibility& sees) {
-  const Outcome<Subscriptions::Match> match = subscriptions_.match(context, member.subscription->first.pattern, sees);
+Outcome<Time> ConsumerGroup::refresh(GroupContext& context, ConsumerMember& member, bool has_news,
+                                     const TopicVisibility& sees) {
+  const Outcome<Subscriptions::Match> match =
+      subscriptions_.match(context, member.subscription->first.pattern, sees);
   if (match && *match == Subscriptions::Match::changed) raise_epoch(context);
   const Outcome<> updated = match || !has_news ? update_target(context) : Outcome<>(match.error());
   if (!updated && has_news) {
@@ -59,7 +62,8 @@ Outcome<> ConsumerGroup::update_target(GroupContext& context) {
 }
 
 void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
-  // Static members come first, by instance id, so that the range assignor gives them the same partitions after a restart.
+  // Static members come first, by instance id, so that the range assignor gives them the same
+  // partitions after a restart.
   std::vector<ConsumerMember*> order;
   for (const auto& [instance_id, member] : members_.instances()) order.push_back(member);
   for (auto& [id, member] : members_) {
@@ -79,11 +83,13 @@ void ConsumerGroup::assign(GroupContext& context, NumberedTopics topics) {
 
   const std::string_view name = assignor(context.config);
   context.note(Note::rebalanced, group_.epoch, name);
-  const std::vector<Share> shares = name == "range" ? assign_range(topics.problem) : assign_uniform(topics.problem);
+  const std::vector<Share> shares =
+      name == "range" ? assign_range(topics.problem) : assign_uniform(topics.problem);
   Partitions target;
   for (std::size_t i = 0; i < order.size(); ++i) {
     target.clear();
-    for (const auto& [topic, index] : shares[i]) target.push_back({topics.ids[topic], static_cast<std::int32_t>(index)});
+    for (const auto& [topic, index] : shares[i])
+      target.push_back({topics.ids[topic], static_cast<std::int32_t>(index)});
     std::sort(target.begin(), target.end());
     if (target == order[i]->target) continue;
     context.write(RecordType::target, order[i]->id, TargetValue{by_topic<TopicShare>(target)});
@@ -98,13 +104,17 @@ void ConsumerGroup::aim(ConsumerMember& member, Partitions target) {
   member.target = std::move(target);
 }
 
-/// The group uses the assignor that most members ask for. The order of group.consumer.assignors decides a tie.
+/// The group uses the assignor that most members ask for. The order of group.consumer.assignors
+/// decides a tie.
 std::string_view ConsumerGroup::assignor(const BrokerConfig& config) const {
   std::int64_t lead_of_range = 0;
   for (const auto& [id, member] : members_) {
     if (member.profile.assignor) lead_of_range += *member.profile.assignor == "range" ? 1 : -1;
   }
-  return lead_of_range > 0 || (lead_of_range == 0 && config.group_consumer_assignors.starts_with("range")) ? "range" : "uniform";
+  return lead_of_range > 0 ||
+                 (lead_of_range == 0 && config.group_consumer_assignors.starts_with("range"))
+             ? "range"
+             : "uniform";
 }
 
 }  // namespace faultline::group

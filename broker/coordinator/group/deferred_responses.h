@@ -1,5 +1,6 @@
-// DeferredResponses: holds the responses to JoinGroup and SyncGroup until their handlers collect them. Such a response is often
-// produced by a later step, for the request of another member or for a timer.
+// DeferredResponses: holds the responses to JoinGroup and SyncGroup until their handlers collect
+// them. Such a response is often produced by a later step, for the request of another member or for
+// a timer.
 #pragma once
 
 #include <map>
@@ -19,7 +20,8 @@ inline constexpr RequestId no_request = 0;
 
 class DeferredResponses {
  public:
-  using AnyResponse = std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
+  using AnyResponse =
+      std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
 
   RequestId open() { return responses_.try_emplace(++last_).first->first; }
   /// Ends the wait. A response that is given after this call is dropped.

@@ -21,7 +21,8 @@ std::optional<std::set<std::string>> Group::subscribed_topics() const {
 }
 
 std::size_t Group::bytes() const {
-  return 384 + offsets.bytes() + promised.bytes() + (classic ? classic->bytes() : 0) + (consumer ? consumer->bytes() : 0);
+  return 384 + offsets.bytes() + promised.bytes() + (classic ? classic->bytes() : 0) +
+         (consumer ? consumer->bytes() : 0);
 }
 
 Outcome<> Group::make_consumer(GroupContext& context) {
@@ -49,41 +50,49 @@ void Group::tick(GroupContext& context) {
   promised.tick(context);
   if (classic) classic->tick(context);
   if (consumer) consumer->tick(context);
-  // A tick visits all members. A large group therefore ticks less often, which makes its timers less exact but limits the CPU
-  // time.
+  // A tick visits all members. A large group therefore ticks less often, which makes its timers
+  // less exact but limits the CPU time.
   constexpr Duration rest_per_byte = 4ns;
-  context.wakes = std::max(context.wakes, context.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
+  context.wakes = std::max(context.wakes,
+                           context.step.now + rest_per_byte * static_cast<std::int64_t>(bytes()));
 }
 
 void Group::delete_offset(GroupContext& context, const TopicPartition& partition) {
-  const Record tombstone{{context.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
+  const Record tombstone{
+      {context.group_id, RecordType::offset, partition.topic, partition.partition}, std::nullopt};
   if (!offsets.erase(partition)) return;
   context.step.write(encode(tombstone));
   had_offsets = true;
 }
 
-bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image) {
+bool topic_lives(const std::string& name, const OffsetValue& value,
+                 const metadata::ClusterImage& image) {
   return (value.topic_id.is_zero() ? image.topic(name) : image.topic(value.topic_id)) != nullptr;
 }
 
 void Group::delete_offsets_of_lost_topics(GroupContext& context) {
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
-    if (!topic_lives(partition.topic, entry.latest(), context.step.image)) delete_offset(context, partition);
+    if (!topic_lives(partition.topic, entry.latest(), context.step.image))
+      delete_offset(context, partition);
   }
 }
 
 void Group::expire(GroupContext& context) {
   if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
   const std::int64_t now_ms = context.step.wall_ms;
-  const std::int64_t horizon_ms = now_ms - std::int64_t{context.config.offsets_retention_minutes} * 60'000;
-  const std::int64_t empty_since_ms = classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
+  const std::int64_t horizon_ms =
+      now_ms - std::int64_t{context.config.offsets_retention_minutes} * 60'000;
+  const std::int64_t empty_since_ms =
+      classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
   std::optional<std::set<std::string>> in_use;
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
     if (!entry.pending.empty()) continue;
     const OffsetValue& value = *entry.committed;
-    if (value.expire_ms != -1 ? value.expire_ms > now_ms : std::max(value.commit_ms, empty_since_ms) > horizon_ms) continue;
+    if (value.expire_ms != -1 ? value.expire_ms > now_ms
+                              : std::max(value.commit_ms, empty_since_ms) > horizon_ms)
+      continue;
     if (!in_use) in_use = subscribed_topics();
     if (!in_use) return;
     if (!in_use->contains(partition.topic)) delete_offset(context, partition);

@@ -1,5 +1,5 @@
-// Group: all state of one group id. The offsets stay when the members leave, and when the group changes between the classic and
-// the consumer protocol.
+// Group: all state of one group id. The offsets stay when the members leave, and when the group
+// changes between the classic and the consumer protocol.
 #pragma once
 
 #include <memory>
@@ -22,16 +22,20 @@ struct Group {
   std::unique_ptr<ClassicGroup> classic;
   std::unique_ptr<ConsumerGroup> consumer;
   PromisedIds promised;
-  bool had_offsets = false;  // This flag keeps the group visible after its offsets were deleted, until the next expiry check.
+  /// This flag keeps the group visible after its offsets were deleted, until the next expiry check.
+  bool had_offsets = false;
 
   // The entries that GroupMachine has made for this group in its timers and in the memory budget.
   Time wakes = no_deadline;
   std::size_t charged_bytes = 0;
 
-  bool has_members() const { return classic ? !classic->members().empty() : consumer && !consumer->empty(); }
+  bool has_members() const {
+    return classic ? !classic->members().empty() : consumer && !consumer->empty();
+  }
   /// Whether the group has no state, so that it can be removed from memory.
   bool is_blank() const {
-    return !classic && !consumer && !had_offsets && promised.empty() && offsets.entries().empty() && !offsets.in_transaction();
+    return !classic && !consumer && !had_offsets && promised.empty() && offsets.entries().empty() &&
+           !offsets.in_transaction();
   }
   std::string_view state_name() const;
   std::string_view protocol_type() const;
@@ -55,6 +59,7 @@ struct Group {
 
 /// Returns whether the topic of a committed offset still exists. A new topic with the same name
 /// does not count.
-bool topic_lives(const std::string& name, const OffsetValue& value, const metadata::ClusterImage& image);
+bool topic_lives(const std::string& name, const OffsetValue& value,
+                 const metadata::ClusterImage& image);
 
 }  // namespace faultline::group

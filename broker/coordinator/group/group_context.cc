@@ -10,11 +10,14 @@ void GroupContext::write(RecordType type, const std::string& name, Value value) 
   step.write(encode({{group_id, type, name}, std::move(value)}));
 }
 
-void GroupContext::erase(RecordType type, const std::string& name) { step.write(encode({{group_id, type, name}, std::nullopt})); }
+void GroupContext::erase(RecordType type, const std::string& name) {
+  step.write(encode({{group_id, type, name}, std::nullopt}));
+}
 
 void GroupContext::note(Note::Kind kind, std::int64_t number, std::string_view text) {
   constexpr std::size_t shown_bytes = 256;
-  notes.push_back({kind, group_id.substr(0, shown_bytes), number, std::string(text.substr(0, shown_bytes))});
+  notes.push_back(
+      {kind, group_id.substr(0, shown_bytes), number, std::string(text.substr(0, shown_bytes))});
 }
 
 Time GroupContext::timer(std::int64_t ms) {
@@ -33,9 +36,11 @@ Outcome<> GroupContext::grow(std::size_t before, std::size_t after) {
   if (after <= before) return {};
   if (after - before > budget_bytes) {
     note(Note::over_budget, static_cast<std::int64_t>(after - before));
-    return ApiError(ErrorCode::group_max_size_reached,
-                    fmt::format("the group needs {} more bytes and may have {}: see group.coordinator.max.bytes", after - before,
-                                budget_bytes));
+    return ApiError(
+        ErrorCode::group_max_size_reached,
+        fmt::format(
+            "the group needs {} more bytes and may have {}: see group.coordinator.max.bytes",
+            after - before, budget_bytes));
   }
   budget_bytes -= after - before;
   return {};
@@ -44,8 +49,9 @@ Outcome<> GroupContext::grow(std::size_t before, std::size_t after) {
 Outcome<> GroupContext::check_write(std::size_t bytes, std::string_view what) {
   if (bytes <= config.coordinator_record_bytes_max()) return {};
   note(Note::too_large, static_cast<std::int64_t>(bytes), what);
-  return ApiError(ErrorCode::group_max_size_reached, fmt::format("{} would take {} bytes and may have {}: see message.max.bytes",
-                                                                 what, bytes, config.coordinator_record_bytes_max()));
+  return ApiError(ErrorCode::group_max_size_reached,
+                  fmt::format("{} would take {} bytes and may have {}: see message.max.bytes", what,
+                              bytes, config.coordinator_record_bytes_max()));
 }
 
 protocol::JoinGroupResponse join_error_response(ErrorCode code, const std::string& member_id) {

@@ -41,7 +41,8 @@ struct Claim {
   const InstanceId& instance_id;
   std::int32_t generation = -1;  // The generation id or the member epoch.
 
-  /// Whether the sender is not a member: an admin client, or a consumer that assigns its partitions manually.
+  /// Whether the sender is not a member: an admin client, or a consumer that assigns its partitions
+  /// manually.
   bool anonymous() const { return generation < 0 && member_id.empty() && !instance_id; }
 };
 
@@ -77,9 +78,11 @@ struct GroupContext {
   /// Whether `deadline` has passed. If not, the group gets a tick then.
   bool due(Time deadline);
 
-  /// Charges the budget for state that grows from `before` to `after` bytes. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Charges the budget for state that grows from `before` to `after` bytes. Errors:
+  /// GROUP_MAX_SIZE_REACHED.
   Outcome<> grow(std::size_t before, std::size_t after);
-  /// Limits the size of state that a small request can make the group write again as a whole. Errors: GROUP_MAX_SIZE_REACHED.
+  /// Limits the size of state that a small request can make the group write again as a whole.
+  /// Errors: GROUP_MAX_SIZE_REACHED.
   Outcome<> check_write(std::size_t bytes, std::string_view what);
 };
 
@@ -95,6 +98,8 @@ Response error_response(ErrorCode code) {
 
 protocol::JoinGroupResponse join_error_response(ErrorCode code, const std::string& member_id);
 
-inline ErrorCode code_of(const Outcome<>& outcome) { return outcome ? ErrorCode::none : outcome.error().code; }
+inline ErrorCode code_of(const Outcome<>& outcome) {
+  return outcome ? ErrorCode::none : outcome.error().code;
+}
 
 }  // namespace faultline::group

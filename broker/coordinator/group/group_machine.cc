@@ -22,14 +22,17 @@ std::size_t GroupMachine::budget_for(const std::string& group_id, const Group& g
 
 void GroupMachine::finish_update(Groups::iterator at, GroupContext& context) {
   Group& group = at->second;
-  // Do not downgrade within a transactional batch, because an abort would discard the group's records with the offsets.
-  if (group.consumer && context.step.producer_id == no_transaction && group.consumer->should_downgrade(config_))
+  // Do not downgrade within a transactional batch, because an abort would discard the group's
+  // records with the offsets.
+  if (group.consumer && context.step.producer_id == no_transaction &&
+      group.consumer->should_downgrade(config_))
     group.make_classic(context);
   if (group.classic && group.classic->unused()) group.classic.reset();
   settle(at, context.wakes);
 }
 
-/// Updates the memory charge and the timer of a group that may have changed. Removes the group if it is blank.
+/// Updates the memory charge and the timer of a group that may have changed. Removes the group if
+/// it is blank.
 void GroupMachine::settle(Groups::iterator at, Time wakes) {
   auto& [id, group] = *at;
   const bool blank = group.is_blank();
@@ -63,7 +66,8 @@ Result<> GroupMachine::replay(const coordinator::LoggedRecord& logged) {
 }
 
 void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
-  for (auto at = transactions_.lower_bound({producer_id, {}}); at != transactions_.end() && at->first == producer_id;) {
+  for (auto at = transactions_.lower_bound({producer_id, {}});
+       at != transactions_.end() && at->first == producer_id;) {
     const auto group = groups_.find(at->second);
     at = transactions_.erase(at);
     group->second.offsets.end_transaction(producer_id, committed);
@@ -73,13 +77,15 @@ void GroupMachine::replay_marker(std::int64_t producer_id, bool committed) {
 
 void GroupMachine::loaded(Step& step) {
   while (!replayed_.empty())
-    with_group(step, replayed_.begin()->first.group, [&](Group& group, GroupContext& context) { restore(group, context); });
-  next_expiry_ = after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
+    with_group(step, replayed_.begin()->first.group,
+               [&](Group& group, GroupContext& context) { restore(group, context); });
+  next_expiry_ =
+      after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
   metadata_changed(step);
 }
 
-// A replica that was offline for longer than tombstones are retained can still have records of a deleted group or member. This
-// function writes new tombstones for them.
+// A replica that was offline for longer than tombstones are retained can still have records of a
+// deleted group or member. This function writes new tombstones for them.
 void GroupMachine::restore(Group& group, GroupContext& context) {
   while (!replayed_.empty() && replayed_.begin()->first.group == context.group_id) {
     const auto record = replayed_.extract(replayed_.begin());
@@ -88,23 +94,29 @@ void GroupMachine::restore(Group& group, GroupContext& context) {
       group.classic = std::make_unique<ClassicGroup>(context, std::move(*classic));
       continue;
     }
-    if (key.type == RecordType::group_epoch && !group.classic) group.consumer = std::make_unique<ConsumerGroup>();
-    if (!group.consumer || !group.consumer->restore(context, key, std::move(record.mapped()))) context.erase(key.type, key.name);
+    if (key.type == RecordType::group_epoch && !group.classic)
+      group.consumer = std::make_unique<ConsumerGroup>();
+    if (!group.consumer || !group.consumer->restore(context, key, std::move(record.mapped())))
+      context.erase(key.type, key.name);
   }
 }
 
-Time GroupMachine::next_deadline() const { return std::min(next_slice_, timers_.empty() ? no_deadline : timers_.begin()->first); }
+Time GroupMachine::next_deadline() const {
+  return std::min(next_slice_, timers_.empty() ? no_deadline : timers_.begin()->first);
+}
 
 void GroupMachine::tick(Step& step) {
   if (!timers_.empty() && timers_.begin()->first <= step.now) {
-    with_group(step, std::string(timers_.begin()->second), [](Group& group, GroupContext& context) { group.tick(context); });
+    with_group(step, std::string(timers_.begin()->second),
+               [](Group& group, GroupContext& context) { group.tick(context); });
   } else if (next_slice_ <= step.now) {
     sweep(step);
   }
 }
 
 void GroupMachine::metadata_changed(Step& step) {
-  if (!sweep_) next_slice_ = removals_as_of_ == step.image.removals_as_of() ? next_expiry_ : step.now;
+  if (!sweep_)
+    next_slice_ = removals_as_of_ == step.image.removals_as_of() ? next_expiry_ : step.now;
 }
 
 void GroupMachine::sweep(Step& step) {
@@ -114,7 +126,9 @@ void GroupMachine::sweep(Step& step) {
   if (!sweep_) {
     sweep_ = Sweep{{}, next_expiry_ <= step.now};
     removals_as_of_ = step.image.removals_as_of();
-    if (sweep_->expires) next_expiry_ = after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
+    if (sweep_->expires)
+      next_expiry_ =
+          after(step.now, std::chrono::milliseconds(config_.offsets_retention_check_interval_ms));
   }
 
   auto at = groups_.lower_bound(sweep_->next_group);
@@ -148,8 +162,8 @@ std::vector<std::string> GroupMachine::durable_state() const {
       const Key key{id, RecordType::offset, partition.topic, partition.partition};
       if (entry.committed) lines.push_back(to_string(Record{key, *entry.committed}));
       for (const auto& [producer_id, value, superseded] : entry.pending) {
-        lines.push_back(fmt::format("{} {} of producer {}", to_string(Record{key, value}), superseded ? "superseded" : "pending",
-                                    producer_id));
+        lines.push_back(fmt::format("{} {} of producer {}", to_string(Record{key, value}),
+                                    superseded ? "superseded" : "pending", producer_id));
       }
     }
   }

@@ -1,8 +1,10 @@
-// GroupMachine: the state machine of the group coordinator for one partition of __consumer_offsets. It does no I/O. It
-// corresponds to Kafka's GroupMetadataManager and OffsetMetadataManager together. docs/broker/groups.md has the rules.
+// GroupMachine: the state machine of the group coordinator for one partition of __consumer_offsets.
+// It does no I/O. It corresponds to Kafka's GroupMetadataManager and OffsetMetadataManager
+// together. docs/broker/groups.md has the rules.
 //
-// A request looks up its own group and touches no other group. During a load the machine collects the last record of each key,
-// and it builds the groups at the end. So it does not matter which of the earlier records compaction has removed.
+// A request looks up its own group and touches no other group. During a load the machine collects
+// the last record of each key, and it builds the groups at the end. So it does not matter which of
+// the earlier records compaction has removed.
 #pragma once
 
 #include <cstdint>
@@ -26,14 +28,15 @@
 
 namespace faultline::group {
 
-/// Kafka compares offset.metadata.max.bytes with the length of a Java string, which counts UTF-16 units. One unit takes at most
-/// this many bytes in UTF-8.
+/// Kafka compares offset.metadata.max.bytes with the length of a Java string, which counts UTF-16
+/// units. One unit takes at most this many bytes in UTF-8.
 inline constexpr std::size_t bytes_per_character_max = 3;
 
 class GroupMachine final : public coordinator::StateMachine {
  public:
   /// `config` and `memory` must outlive the machine.
-  GroupMachine(const BrokerConfig& config, GroupMemory& memory) : config_(config), memory_(memory) {}
+  GroupMachine(const BrokerConfig& config, GroupMemory& memory)
+      : config_(config), memory_(memory) {}
   GroupMachine(const GroupMachine&) = delete;
   GroupMachine& operator=(const GroupMachine&) = delete;
   ~GroupMachine() override;
@@ -48,28 +51,39 @@ class GroupMachine final : public coordinator::StateMachine {
   /// Returns the notes that steps have made since the last call.
   std::vector<Note> take_notes() { return std::exchange(notes_, {}); }
 
-  // Members (group_machine_members.cc). join() and sync() respond through deferred(), in this step or a later one.
+  // Members (group_machine_members.cc). join() and sync() respond through deferred(), in this step
+  // or a later one.
   DeferredResponses& deferred() { return deferred_; }
-  void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, RequestId request_id);
+  void join(Step& step, const protocol::JoinGroupRequest& request, const Client& client,
+            RequestId request_id);
   void sync(Step& step, const protocol::SyncGroupRequest& request, RequestId request_id);
   ErrorCode heartbeat(Step& step, const protocol::HeartbeatRequest& request);
-  protocol::LeaveGroupResponse leave(Step& step, const protocol::LeaveGroupRequest& request, codec::Version version);
+  protocol::LeaveGroupResponse leave(Step& step, const protocol::LeaveGroupRequest& request,
+                                     codec::Version version);
   /// Requires: check_heartbeat() has passed.
-  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(Step& step, const protocol::ConsumerGroupHeartbeatRequest& request,
-                                                              const Client& client);
+  Outcome<protocol::ConsumerGroupHeartbeatResponse> heartbeat(
+      Step& step, const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client);
 
   // Offsets (group_machine_offsets.cc). Requires: group ids have at most name_bytes_max bytes.
-  protocol::OffsetCommitResponse commit(Step& step, const protocol::OffsetCommitRequest& request, codec::Version version);
+  protocol::OffsetCommitResponse commit(Step& step, const protocol::OffsetCommitRequest& request,
+                                        codec::Version version);
   /// Requires: the partition is in the producer's transaction.
-  protocol::TxnOffsetCommitResponse commit(Step& step, const protocol::TxnOffsetCommitRequest& request, codec::Version version);
-  protocol::OffsetFetchResponse::Group fetch(const Step& step, const protocol::OffsetFetchRequest::Group& request,
+  protocol::TxnOffsetCommitResponse commit(Step& step,
+                                           const protocol::TxnOffsetCommitRequest& request,
+                                           codec::Version version);
+  protocol::OffsetFetchResponse::Group fetch(const Step& step,
+                                             const protocol::OffsetFetchRequest::Group& request,
                                              bool require_stable) const;
-  protocol::OffsetDeleteResponse delete_offsets(Step& step, const protocol::OffsetDeleteRequest& request);
+  protocol::OffsetDeleteResponse delete_offsets(Step& step,
+                                                const protocol::OffsetDeleteRequest& request);
 
   // These functions handle admin requests (see group_machine_admin.cc).
-  protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id, codec::Version version) const;
-  protocol::ConsumerGroupDescribeResponse::Group describe_consumer(const Step& step, const std::string& group_id) const;
-  void list(const protocol::ListGroupsRequest& request, std::vector<protocol::ListGroupsResponse::Group>& listed) const;
+  protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id,
+                                                           codec::Version version) const;
+  protocol::ConsumerGroupDescribeResponse::Group describe_consumer(
+      const Step& step, const std::string& group_id) const;
+  void list(const protocol::ListGroupsRequest& request,
+            std::vector<protocol::ListGroupsResponse::Group>& listed) const;
   ErrorCode delete_group(Step& step, const std::string& group_id);
 
   /// These functions estimate upper bounds on the response sizes of describe_*(), fetch() and
@@ -85,13 +99,23 @@ class GroupMachine final : public coordinator::StateMachine {
   struct Commit;
 
   const Group* find(const std::string& group_id) const;
-  Groups::iterator find_or_add(const std::string& group_id) { return groups_.try_emplace(group_id, group_id).first; }
-  /// Calls `action(group, context)`. Creates the group first if it does not exist, and removes it afterwards if it is blank.
+  Groups::iterator find_or_add(const std::string& group_id) {
+    return groups_.try_emplace(group_id, group_id).first;
+  }
+  /// Calls `action(group, context)`. Creates the group first if it does not exist, and removes it
+  /// afterwards if it is blank.
   template <class Action>
   Outcome<> with_group(Step& step, const std::string& group_id, Action action) {
     const auto at = find_or_add(group_id);
     Group& group = at->second;
-    GroupContext context{step, config_, deferred_, notes_, at->first, group.promised, budget_for(group_id, group), group.wakes};
+    GroupContext context{step,
+                         config_,
+                         deferred_,
+                         notes_,
+                         at->first,
+                         group.promised,
+                         budget_for(group_id, group),
+                         group.wakes};
     Outcome<> outcome;
     if constexpr (std::is_void_v<decltype(action(group, context))>) {
       action(group, context);
@@ -117,14 +141,17 @@ class GroupMachine final : public coordinator::StateMachine {
   GroupMemory& memory_;
   // Durable.
   Groups groups_;
-  std::map<Key, Value> replayed_;  // All replayed records except offsets. They are kept until loaded() is called.
+  /// All replayed records except offsets. They are kept until loaded() is called.
+  std::map<Key, Value> replayed_;
   // Volatile. The string views point to the keys of groups_.
-  std::set<std::pair<std::int64_t, std::string_view>> transactions_;  // The groups in which each producer has offsets.
+  /// The groups in which each producer has offsets.
+  std::set<std::pair<std::int64_t, std::string_view>> transactions_;
   std::set<std::pair<Time, std::string_view>> timers_;
   DeferredResponses deferred_;
   std::vector<Note> notes_;
 
-  /// A pass over all groups that removes the offsets of deleted topics. Each tick handles a slice of the groups.
+  /// A pass over all groups that removes the offsets of deleted topics. Each tick handles a slice
+  /// of the groups.
   struct Sweep {
     std::string next_group;
     bool expires = false;  // Whether the sweep also removes offsets that are past their retention.
@@ -132,7 +159,8 @@ class GroupMachine final : public coordinator::StateMachine {
   std::optional<Sweep> sweep_;
   Time next_slice_ = no_deadline;
   Time next_expiry_ = no_deadline;
-  std::int64_t removals_as_of_ = -1;  // The value of ClusterImage::removals_as_of() when the last sweep began.
+  /// The value of ClusterImage::removals_as_of() when the last sweep began.
+  std::int64_t removals_as_of_ = -1;
 };
 
 }  // namespace faultline::group

@@ -7,8 +7,9 @@
 namespace faultline::group {
 namespace {
 
-/// Filters by the names of states or types, ignoring case. An empty filter accepts every name. A request can have thousands of
-/// names and goes to every shard, so the filter does not copy the names, and caches the result for each state.
+/// Filters by the names of states or types, ignoring case. An empty filter accepts every name. A
+/// request can have thousands of names and goes to every shard, so the filter does not copy the
+/// names, and caches the result for each state.
 class NameFilter {
  public:
   /// `names` must outlive the filter.
@@ -16,7 +17,9 @@ class NameFilter {
 
   bool passes(std::string_view name) {
     if (names_.empty()) return true;
-    const auto is_same = [&](const std::string& other) { return std::ranges::equal(name, other, {}, lower, lower); };
+    const auto is_same = [&](const std::string& other) {
+      return std::ranges::equal(name, other, {}, lower, lower);
+    };
     const auto [verdict, is_new] = verdicts_.try_emplace(std::string(name));
     if (is_new) verdict->second = std::ranges::any_of(names_, is_same);
     return verdict->second;
@@ -31,8 +34,8 @@ class NameFilter {
 
 }  // namespace
 
-protocol::DescribeGroupsResponse::Group GroupMachine::describe_classic(const std::string& group_id,
-                                                                       codec::Version version) const {
+protocol::DescribeGroupsResponse::Group GroupMachine::describe_classic(
+    const std::string& group_id, codec::Version version) const {
   protocol::DescribeGroupsResponse::Group description;
   description.group_id = group_id;
   const Group* group = find(group_id);
@@ -45,13 +48,14 @@ protocol::DescribeGroupsResponse::Group GroupMachine::describe_classic(const std
   description.group_state = "Dead";
   if (version >= 6) {
     description.error_code = ErrorCode::group_id_not_found;
-    description.error_message = "Group " + group_id + (group == nullptr ? " not found." : " is not a classic group.");
+    description.error_message =
+        "Group " + group_id + (group == nullptr ? " not found." : " is not a classic group.");
   }
   return description;
 }
 
-protocol::ConsumerGroupDescribeResponse::Group GroupMachine::describe_consumer(const Step& step,
-                                                                               const std::string& group_id) const {
+protocol::ConsumerGroupDescribeResponse::Group GroupMachine::describe_consumer(
+    const Step& step, const std::string& group_id) const {
   protocol::ConsumerGroupDescribeResponse::Group description;
   description.group_id = group_id;
   if (group_id.empty()) {
@@ -60,7 +64,8 @@ protocol::ConsumerGroupDescribeResponse::Group GroupMachine::describe_consumer(c
     group->consumer->describe(config_, step.image, description);
   } else {
     description.error_code = ErrorCode::group_id_not_found;
-    description.error_message = "Group " + group_id + (group == nullptr ? " not found." : " is not a consumer group.");
+    description.error_message =
+        "Group " + group_id + (group == nullptr ? " not found." : " is not a consumer group.");
   }
   return description;
 }
@@ -100,7 +105,8 @@ std::size_t GroupMachine::fetch_bytes(const protocol::OffsetFetchRequest::Group&
   std::size_t partitions = 0;
   for (const auto& topic : *request.topics) partitions += topic.partition_indexes.size();
   return std::min(group->offsets.bytes(),
-                  partitions * bytes_per_character_max * static_cast<std::size_t>(config_.offset_metadata_max_bytes));
+                  partitions * bytes_per_character_max *
+                      static_cast<std::size_t>(config_.offset_metadata_max_bytes));
 }
 
 std::size_t GroupMachine::list_bytes() const {

@@ -4,35 +4,47 @@
 
 namespace faultline::group {
 
-void GroupMachine::join(Step& step, const protocol::JoinGroupRequest& request, const Client& client, RequestId request_id) {
-  const Outcome<> taken = with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
-    const Join join = TRY(check_join(request, client, request_id, config_));
-    if (!group.has_members() && !request.member_id.empty() && !group.promised.expects(join))
-      return ApiError(ErrorCode::unknown_member_id);
-    if (group.consumer && group.has_members()) return group.consumer->join(context, join);
-    if (!group.classic) group.make_classic(context);
-    return group.classic->join(context, join);
-  });
-  if (!taken) deferred_.give(step, request_id, join_error_response(taken.error().code, request.member_id));
+void GroupMachine::join(Step& step, const protocol::JoinGroupRequest& request, const Client& client,
+                        RequestId request_id) {
+  const Outcome<> taken =
+      with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
+        const Join join = TRY(check_join(request, client, request_id, config_));
+        if (!group.has_members() && !request.member_id.empty() && !group.promised.expects(join))
+          return ApiError(ErrorCode::unknown_member_id);
+        if (group.consumer && group.has_members()) return group.consumer->join(context, join);
+        if (!group.classic) group.make_classic(context);
+        return group.classic->join(context, join);
+      });
+  if (!taken)
+    deferred_.give(step, request_id, join_error_response(taken.error().code, request.member_id));
 }
 
-void GroupMachine::sync(Step& step, const protocol::SyncGroupRequest& request, RequestId request_id) {
-  const Outcome<> taken = with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
-    if (!group.has_members()) return ApiError(ErrorCode::unknown_member_id);
-    return group.classic ? group.classic->sync(context, request, request_id) : group.consumer->sync(context, request, request_id);
-  });
-  if (!taken) deferred_.give(step, request_id, error_response<protocol::SyncGroupResponse>(taken.error().code));
+void GroupMachine::sync(Step& step, const protocol::SyncGroupRequest& request,
+                        RequestId request_id) {
+  const Outcome<> taken =
+      with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
+        if (!group.has_members()) return ApiError(ErrorCode::unknown_member_id);
+        return group.classic ? group.classic->sync(context, request, request_id)
+                             : group.consumer->sync(context, request, request_id);
+      });
+  if (!taken)
+    deferred_.give(step, request_id,
+                   error_response<protocol::SyncGroupResponse>(taken.error().code));
 }
 
 ErrorCode GroupMachine::heartbeat(Step& step, const protocol::HeartbeatRequest& request) {
-  return code_of(with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
-    if (!group.has_members()) return ApiError(ErrorCode::unknown_member_id);
-    const Claim claim{request.member_id, request.group_instance_id, request.generation_id};
-    return group.classic ? group.classic->heartbeat(context, claim) : group.consumer->heartbeat(context, claim);
-  }));
+  return code_of(
+      with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
+        if (!group.has_members()) return ApiError(ErrorCode::unknown_member_id);
+        const Claim claim{request.member_id, request.group_instance_id, request.generation_id};
+        return group.classic ? group.classic->heartbeat(context, claim)
+                             : group.consumer->heartbeat(context, claim);
+      }));
 }
 
-protocol::LeaveGroupResponse GroupMachine::leave(Step& step, const protocol::LeaveGroupRequest& request, codec::Version version) {
+protocol::LeaveGroupResponse GroupMachine::leave(Step& step,
+                                                 const protocol::LeaveGroupRequest& request,
+                                                 codec::Version version) {
   protocol::LeaveGroupResponse response;
   with_group(step, request.group_id, [&](Group& group, GroupContext& context) {
     const auto leave_one = [&](const std::string& id, const InstanceId& instance_id) {
@@ -49,20 +61,20 @@ protocol::LeaveGroupResponse GroupMachine::leave(Step& step, const protocol::Lea
   return response;
 }
 
-Outcome<protocol::ConsumerGroupHeartbeatResponse> GroupMachine::heartbeat(Step& step,
-                                                                          const protocol::ConsumerGroupHeartbeatRequest& request,
-                                                                          const Client& client) {
+Outcome<protocol::ConsumerGroupHeartbeatResponse> GroupMachine::heartbeat(
+    Step& step, const protocol::ConsumerGroupHeartbeatRequest& request, const Client& client) {
   protocol::ConsumerGroupHeartbeatResponse response;
-  const Outcome<> taken = with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
-    if (!group.consumer) {
-      if (request.member_epoch != joining_epoch)
-        return ApiError(ErrorCode::group_id_not_found, "there is no consumer group of this id");
-      TRY(group.make_consumer(context));
-    }
-    group.promised.remove(request.member_id);  // No other member may join with this id.
-    response = TRY(group.consumer->heartbeat(context, request, client));
-    return {};
-  });
+  const Outcome<> taken =
+      with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
+        if (!group.consumer) {
+          if (request.member_epoch != joining_epoch)
+            return ApiError(ErrorCode::group_id_not_found, "there is no consumer group of this id");
+          TRY(group.make_consumer(context));
+        }
+        group.promised.remove(request.member_id);  // No other member may join with this id.
+        response = TRY(group.consumer->heartbeat(context, request, client));
+        return {};
+      });
   if (!taken) return taken.error();
   return response;
 }

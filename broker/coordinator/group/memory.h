@@ -1,9 +1,11 @@
 // GroupMemory: the memory budget that all groups of a broker share (group.coordinator.max.bytes).
 //
-// A group estimates an upper bound on its size, which includes the tombstones that would delete it. The limit on one group
-// therefore also limits the batch of one step. When the budget runs low, the coordinator first rejects new groups, and then the
-// growth of large groups, so that a flood of new groups does not stop the active ones. All large groups together get about half
-// of the budget (excess.h), so that they do not block new groups. Groups that are loaded from the log are always accepted.
+// A group estimates an upper bound on its size, which includes the tombstones that would delete it.
+// The limit on one group therefore also limits the batch of one step. When the budget runs low, the
+// coordinator first rejects new groups, and then the growth of large groups, so that a flood of new
+// groups does not stop the active ones. All large groups together get about half of the budget
+// (excess.h), so that they do not block new groups. Groups that are loaded from the log are always
+// accepted.
 #pragma once
 
 #include <algorithm>
@@ -35,17 +37,21 @@ struct GroupMemory {
   std::size_t budget_for(std::size_t group_bytes) const {
     constexpr std::size_t small_group_bytes = 256 << 10;
     const auto budget = [&](std::size_t of_group, std::size_t of_all) {
-      return std::min(of_group - std::min(of_group, group_bytes), of_all - std::min(of_all, bytes_used));
+      return std::min(of_group - std::min(of_group, group_bytes),
+                      of_all - std::min(of_all, bytes_used));
     };
     const std::size_t by_use = group_bytes == 0
                                    ? budget(group_bytes_max, bytes_max / 4 * 3)
-                                   : std::max(budget(group_bytes_max, bytes_max / 8 * 7), budget(small_group_bytes, bytes_max));
+                                   : std::max(budget(group_bytes_max, bytes_max / 8 * 7),
+                                              budget(small_group_bytes, bytes_max));
     return std::min(by_use, excess.budget_for(group_bytes, bytes_max));
   }
 };
 
 /// Estimates the heap memory of a string, including its slot in a container.
 inline std::size_t bytes_of(const std::string& text) { return 48 + text.size(); }
-inline std::size_t bytes_of(const std::optional<std::string>& text) { return text ? bytes_of(*text) : 0; }
+inline std::size_t bytes_of(const std::optional<std::string>& text) {
+  return text ? bytes_of(*text) : 0;
+}
 
 }  // namespace faultline::group

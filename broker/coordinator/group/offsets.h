@@ -1,7 +1,7 @@
 // Offsets: the committed offsets of one group, and the pending offsets of open transactions.
 //
-// If two commits name the same partition, the one whose record is later in the log wins, whichever transaction ends first. This
-// agrees with compaction, which keeps the later record.
+// If two commits name the same partition, the one whose record is later in the log wins, whichever
+// transaction ends first. This agrees with compaction, which keeps the later record.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +31,8 @@ class Offsets {
 
     /// Returns the value of the last record. Its topic id says which topic the entry belongs to.
     const OffsetValue& latest() const {
-      return pending.empty() || (committed && pending.back().superseded) ? *committed : pending.back().value;
+      return pending.empty() || (committed && pending.back().superseded) ? *committed
+                                                                         : pending.back().value;
     }
   };
 
@@ -39,7 +40,8 @@ class Offsets {
   explicit Offsets(std::size_t group_id_bytes) : group_id_bytes_(group_id_bytes) {}
 
   void put(const TopicPartition& partition, OffsetValue value, std::int64_t producer_id);
-  /// Erases the committed and the pending offsets of the partition. Returns: whether there were any.
+  /// Erases the committed and the pending offsets of the partition. Returns: whether there were
+  /// any.
   bool erase(const TopicPartition& partition);
   void end_transaction(std::int64_t producer_id, bool committed);
 
@@ -49,7 +51,8 @@ class Offsets {
   bool in_transaction() const { return !transactions_.empty(); }
 
   std::size_t bytes() const { return bytes_; }
-  std::size_t bytes_of(const TopicPartition& partition, const OffsetValue& value, std::int64_t producer_id) const;
+  std::size_t bytes_of(const TopicPartition& partition, const OffsetValue& value,
+                       std::int64_t producer_id) const;
   /// Returns the number of bytes that put() would free.
   std::size_t bytes_replaced(const TopicPartition& partition, std::int64_t producer_id) const;
 

@@ -19,7 +19,8 @@ std::vector<TopicShare> shares_in(const Grants& grants) {
   std::vector<TopicShare> topics = by_topic<TopicShare>(partitions_in(grants));
   auto grant = grants.begin();
   for (TopicShare& topic : topics) {
-    for (std::int32_t& epoch : topic.epochs.emplace(topic.partitions.size())) epoch = (grant++)->second;
+    for (std::int32_t& epoch : topic.epochs.emplace(topic.partitions.size()))
+      epoch = (grant++)->second;
   }
   return topics;
 }
@@ -43,7 +44,9 @@ Holding Holding::of(const CurrentValue& value) {
           grants_in(value.revoking, value.epoch)};
 }
 
-CurrentValue Holding::value() const { return {epoch, previous_epoch, state, shares_in(assigned), shares_in(revoking)}; }
+CurrentValue Holding::value() const {
+  return {epoch, previous_epoch, state, shares_in(assigned), shares_in(revoking)};
+}
 
 std::optional<std::int32_t> Holding::owned_since(const TopicIdPartition& partition) const {
   for (const Grants* grants : {&assigned, &revoking}) {
@@ -63,21 +66,24 @@ void Ownership::remove(const Holding& holding) {
   for (const auto& [partition, epoch] : holding.revoking) owned_.erase(partition);
 }
 
-std::optional<Holding> Ownership::next(const Holding& holding, const Partitions& target, std::int32_t target_epoch,
+std::optional<Holding> Ownership::next(const Holding& holding, const Partitions& target,
+                                       std::int32_t target_epoch,
                                        const std::optional<Partitions>& reported) const {
   if (holding.state == MemberState::stable && holding.epoch == target_epoch) return std::nullopt;
   if (may_have_any(reported, holding.revoking)) return std::nullopt;
 
   Holding next{holding.epoch, holding.previous_epoch, MemberState::revoking};
   for (const auto& grant : holding.assigned) {
-    (std::binary_search(target.begin(), target.end(), grant.first) ? next.assigned : next.revoking).insert(grant);
+    (std::binary_search(target.begin(), target.end(), grant.first) ? next.assigned : next.revoking)
+        .insert(grant);
   }
   if (may_have_any(reported, next.revoking)) return next;
 
   next.revoking.clear();
   next.epoch = target_epoch;
   for (const TopicIdPartition& partition : target) {
-    if (!taken(partition) || holding.revoking.contains(partition)) next.assigned.try_emplace(partition, target_epoch);
+    if (!taken(partition) || holding.revoking.contains(partition))
+      next.assigned.try_emplace(partition, target_epoch);
   }
   next.state = next.assigned.size() == target.size() ? MemberState::stable : MemberState::waiting;
   if (next == holding) return std::nullopt;

@@ -1,8 +1,10 @@
-// Reconciliation: how a member of a consumer group moves from its current partitions to its target partitions (KIP-848).
+// Reconciliation: how a member of a consumer group moves from its current partitions to its target
+// partitions (KIP-848).
 //
-// The member first revokes the partitions that are not in its target, and keeps its epoch until it has reported this. Then it
-// gets the target epoch, and each partition of its target as soon as no other member owns it. So a partition has at most one
-// owner, and no member has to wait for the whole group.
+// The member first revokes the partitions that are not in its target, and keeps its epoch until it
+// has reported this. Then it gets the target epoch, and each partition of its target as soon as no
+// other member owns it. So a partition has at most one owner, and no member has to wait for the
+// whole group.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +40,8 @@ template <class Topic>
 std::vector<Topic> by_topic(const Partitions& partitions) {
   std::vector<Topic> topics;
   for (const auto& [topic_id, index] : partitions) {
-    if (topics.empty() || topics.back().topic_id != topic_id) topics.emplace_back().topic_id = topic_id;
+    if (topics.empty() || topics.back().topic_id != topic_id)
+      topics.emplace_back().topic_id = topic_id;
     topics.back().partitions.push_back(index);
   }
   return topics;
@@ -47,7 +50,8 @@ std::vector<Topic> by_topic(const Partitions& partitions) {
 /// The current assignment of one member: its epoch, its state and the partitions that it owns.
 struct Holding {
   std::int32_t epoch = 0;
-  std::int32_t previous_epoch = 0;  // The epoch that the member still sends if the last response was lost.
+  /// The epoch that the member still sends if the last response was lost.
+  std::int32_t previous_epoch = 0;
   MemberState state = MemberState::stable;
   Grants assigned = {};
   Grants revoking = {};
@@ -71,7 +75,8 @@ class Ownership {
 
   /// Returns the member's next state on the way to `target`, or nullopt if it cannot advance.
   /// `reported`: the partitions that the member says it owns.
-  std::optional<Holding> next(const Holding& holding, const Partitions& target, std::int32_t target_epoch,
+  std::optional<Holding> next(const Holding& holding, const Partitions& target,
+                              std::int32_t target_epoch,
                               const std::optional<Partitions>& reported) const;
 
  private:

@@ -1,4 +1,5 @@
-// The range assignor gives each subscriber of a topic one range of consecutive partitions, as Kafka's RangeAssignor does.
+// The range assignor gives each subscriber of a topic one range of consecutive partitions, as
+// Kafka's RangeAssignor does.
 #include "broker/coordinator/group/assignor.h"
 
 namespace faultline::group {
@@ -9,7 +10,8 @@ std::vector<Share> assign_range(const AssignmentProblem& problem) {
   for (const AssignmentProblem::Member& member : problem.members) ++members_of[member.subscription];
   std::vector<std::uint32_t> subscribers_left(counts.size());
   for (std::size_t i = 0; i < members_of.size(); ++i) {
-    for (const std::uint32_t topic : problem.subscriptions[i]) subscribers_left[topic] += members_of[i];
+    for (const std::uint32_t topic : problem.subscriptions[i])
+      subscribers_left[topic] += members_of[i];
   }
 
   std::vector<std::uint32_t> next(counts.size());

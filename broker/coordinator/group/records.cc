@@ -8,14 +8,18 @@ namespace faultline::group {
 namespace {
 
 constexpr codec::Format key_format{0, false};
-/// The record version for offsets and classic groups. Version 4 is flexible, and Burrow cannot read it.
+/// The record version for offsets and classic groups. Version 4 is flexible, and Burrow cannot read
+/// it.
 constexpr codec::Version plain_version = 3;
 
 bool has_name(RecordType type) {
-  return type != RecordType::classic_group && type != RecordType::group_epoch && type != RecordType::target_epoch;
+  return type != RecordType::classic_group && type != RecordType::group_epoch &&
+         type != RecordType::target_epoch;
 }
 
-bool predates_flexible(RecordType type) { return type == RecordType::offset || type == RecordType::classic_group; }
+bool predates_flexible(RecordType type) {
+  return type == RecordType::offset || type == RecordType::classic_group;
+}
 
 codec::Format written_format(const Record& record) {
   if (!predates_flexible(record.key.type)) return {0, true};
@@ -51,8 +55,11 @@ Result<> decode_value(Bytes bytes, RecordType type, Value& value) {
   codec::Version version = 0;
   if (!reader.integer(version)) return reader.error();
   const int flexible = predates_flexible(type) ? plain_version + 1 : 0;
-  if (version < 0 || version > flexible) return Error(Errc::unsupported, fmt::format("a value of version {}", version));
-  if (!std::visit([&](auto& body) { return codec::read(reader, body, {version, version == flexible}); }, value))
+  if (version < 0 || version > flexible)
+    return Error(Errc::unsupported, fmt::format("a value of version {}", version));
+  if (!std::visit(
+          [&](auto& body) { return codec::read(reader, body, {version, version == flexible}); },
+          value))
     return reader.error();
   return {};
 }
@@ -91,9 +98,11 @@ Result<Record> decode(const coordinator::LoggedRecord& logged) {
 
 std::string to_string(const Record& record) {
   const Key& key = record.key;
-  std::string text = fmt::format("{:?} type {} {:?} {}: ", key.group, static_cast<int>(key.type), key.name, key.partition);
+  std::string text = fmt::format("{:?} type {} {:?} {}: ", key.group, static_cast<int>(key.type),
+                                 key.name, key.partition);
   if (!record.value) return text + "null";
-  std::visit([&](const auto& body) { codec::print_value(text, body, plain_version + 1); }, *record.value);
+  std::visit([&](const auto& body) { codec::print_value(text, body, plain_version + 1); },
+             *record.value);
   return fmt::format("{} #{:x}", text, hash_text(as_text(*encode(record).value)));
 }
 

@@ -1,5 +1,6 @@
-// The records of __consumer_offsets, in Kafka's formats, because tools read this topic. A record has the whole state of its key,
-// so compaction may drop all but the last one. Format: docs/internals/formats/consumer-offsets.md.
+// The records of __consumer_offsets, in Kafka's formats, because tools read this topic. A record
+// has the whole state of its key, so compaction may drop all but the last one. Format:
+// docs/internals/formats/consumer-offsets.md.
 #pragma once
 
 #include <compare>
@@ -43,7 +44,8 @@ struct OffsetValue {
   std::int32_t leader_epoch = -1;
   std::string metadata;
   std::int64_t commit_ms = 0;
-  std::int64_t expire_ms = -1;  // This field is set only if the client has asked for a retention time.
+  /// This field is set only if the client has asked for a retention time.
+  std::int64_t expire_ms = -1;
   Uuid topic_id;
 
   bool operator==(const OffsetValue&) const = default;
@@ -51,10 +53,11 @@ struct OffsetValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("offset", &Self::offset), field("leader_epoch", &Self::leader_epoch, codec::since(3)),
-                             field("metadata", &Self::metadata), field("commit_ms", &Self::commit_ms),
-                             field("expire_ms", &Self::expire_ms, codec::since(1), codec::until(1)),
-                             field("topic_id", &Self::topic_id, codec::tagged(0, 4)));
+    return codec::field_list(
+        field("offset", &Self::offset), field("leader_epoch", &Self::leader_epoch, codec::since(3)),
+        field("metadata", &Self::metadata), field("commit_ms", &Self::commit_ms),
+        field("expire_ms", &Self::expire_ms, codec::since(1), codec::until(1)),
+        field("topic_id", &Self::topic_id, codec::tagged(0, 4)));
   }
 };
 
@@ -73,11 +76,13 @@ struct ClassicMemberValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("member_id", &Self::member_id), field("instance_id", &Self::instance_id, codec::since(3)),
-                             field("client_id", &Self::client_id), field("client_host", &Self::client_host),
-                             field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, codec::since(1)),
-                             field("session_timeout_ms", &Self::session_timeout_ms), field("subscription", &Self::subscription),
-                             field("assignment", &Self::assignment));
+    return codec::field_list(
+        field("member_id", &Self::member_id),
+        field("instance_id", &Self::instance_id, codec::since(3)),
+        field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+        field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, codec::since(1)),
+        field("session_timeout_ms", &Self::session_timeout_ms),
+        field("subscription", &Self::subscription), field("assignment", &Self::assignment));
   }
 };
 
@@ -95,9 +100,11 @@ struct ClassicValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("protocol_type", &Self::protocol_type), field("generation", &Self::generation),
+    return codec::field_list(field("protocol_type", &Self::protocol_type),
+                             field("generation", &Self::generation),
                              field("protocol", &Self::protocol), field("leader", &Self::leader),
-                             field("state_since_ms", &Self::state_since_ms, codec::since(2)), field("members", &Self::members));
+                             field("state_since_ms", &Self::state_since_ms, codec::since(2)),
+                             field("members", &Self::members));
   }
 };
 
@@ -110,7 +117,8 @@ struct GroupEpochValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("epoch", &Self::epoch), field("topics_hash", &Self::topics_hash, codec::tagged(0, 0)));
+    return codec::field_list(field("epoch", &Self::epoch),
+                             field("topics_hash", &Self::topics_hash, codec::tagged(0, 0)));
   }
 };
 
@@ -138,7 +146,8 @@ struct ClassicTerms {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("session_timeout_ms", &Self::session_timeout_ms), field("protocols", &Self::protocols));
+    return codec::field_list(field("session_timeout_ms", &Self::session_timeout_ms),
+                             field("protocols", &Self::protocols));
   }
 };
 
@@ -158,11 +167,12 @@ struct MemberValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
-                             field("client_id", &Self::client_id), field("client_host", &Self::client_host),
-                             field("topics", &Self::topics), field("pattern", &Self::pattern),
-                             field("rebalance_timeout_ms", &Self::rebalance_timeout_ms), field("assignor", &Self::assignor),
-                             field("classic", &Self::classic, codec::tagged(0, 0)));
+    return codec::field_list(
+        field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
+        field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+        field("topics", &Self::topics), field("pattern", &Self::pattern),
+        field("rebalance_timeout_ms", &Self::rebalance_timeout_ms),
+        field("assignor", &Self::assignor), field("classic", &Self::classic, codec::tagged(0, 0)));
   }
 };
 
@@ -189,7 +199,8 @@ struct TopicShare {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("topic_id", &Self::topic_id), field("partitions", &Self::partitions),
+    return codec::field_list(field("topic_id", &Self::topic_id),
+                             field("partitions", &Self::partitions),
                              field("epochs", &Self::epochs, codec::tagged(0, 0)));
   }
 };
@@ -209,7 +220,7 @@ struct TargetValue {
 enum class MemberState : std::int8_t {
   stable = 0,
   revoking = 1,  // The member must revoke partitions before it gets the next epoch.
-  waiting = 2,  // The member waits for partitions that other members still own.
+  waiting = 2,   // The member waits for partitions that other members still own.
 };
 
 struct CurrentValue {
@@ -224,7 +235,8 @@ struct CurrentValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("epoch", &Self::epoch), field("previous_epoch", &Self::previous_epoch),
+    return codec::field_list(field("epoch", &Self::epoch),
+                             field("previous_epoch", &Self::previous_epoch),
                              field("state", &Self::state), field("assigned", &Self::assigned),
                              field("revoking", &Self::revoking));
   }
@@ -241,17 +253,19 @@ struct PatternValue {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("topics", &Self::topics), field("metadata_offset", &Self::metadata_offset),
+    return codec::field_list(field("topics", &Self::topics),
+                             field("metadata_offset", &Self::metadata_offset),
                              field("resolved_ms", &Self::resolved_ms));
   }
 };
 
-using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberValue, TargetEpochValue, TargetValue, CurrentValue,
-                           PatternValue>;
+using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberValue,
+                           TargetEpochValue, TargetValue, CurrentValue, PatternValue>;
 
 struct Record {
   Key key;
-  std::optional<Value> value;  // The key determines the type of the value. A tombstone has no value.
+  /// The key determines the type of the value. A tombstone has no value.
+  std::optional<Value> value;
 
   bool operator==(const Record&) const = default;
 };

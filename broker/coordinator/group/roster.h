@@ -9,7 +9,8 @@
 
 namespace faultline::group {
 
-/// `Member` has the fields `id` and `instance_id`. They must not change while the member is in the roster.
+/// `Member` has the fields `id` and `instance_id`. They must not change while the member is in the
+/// roster.
 template <class Member>
 class Roster {
  public:
@@ -33,8 +34,10 @@ class Roster {
   /// Errors: UNKNOWN_MEMBER_ID; FENCED_INSTANCE_ID, if the instance has another member id by now.
   Outcome<Member*> identify(const std::string& id, const InstanceId& instance_id) {
     Member* member = instance_id ? find_instance(instance_id) : find(id);
-    if (member == nullptr) return ApiError(ErrorCode::unknown_member_id, "the group has no such member");
-    if (member->id != id) return ApiError(ErrorCode::fenced_instance_id, "another member has taken this instance id");
+    if (member == nullptr)
+      return ApiError(ErrorCode::unknown_member_id, "the group has no such member");
+    if (member->id != id)
+      return ApiError(ErrorCode::fenced_instance_id, "another member has taken this instance id");
     return member;
   }
   /// Works like identify(), but an admin may name a static member by its instance id alone.

@@ -17,7 +17,8 @@ std::size_t names_bytes(const std::vector<std::string>& names) {
 }
 
 std::size_t entry_bytes(const GroupContext& context, const Subscription& subscription) {
-  return 320 + context.group_id.size() + names_bytes(subscription.topics) + 2 * subscription.pattern.size();
+  return 320 + context.group_id.size() + names_bytes(subscription.topics) +
+         2 * subscription.pattern.size();
 }
 
 class TopicNumbering {
@@ -81,7 +82,8 @@ Subscription Subscription::of(std::vector<std::string> topics, std::string patte
   return {std::move(topics), std::move(pattern)};
 }
 
-std::size_t Subscriptions::bytes_to_add(const GroupContext& context, const Subscription& subscription) const {
+std::size_t Subscriptions::bytes_to_add(const GroupContext& context,
+                                        const Subscription& subscription) const {
   return entries_.contains(subscription) ? 0 : entry_bytes(context, subscription);
 }
 
@@ -116,11 +118,13 @@ bool Subscriptions::restore(const std::string& pattern, PatternValue value) {
   return true;
 }
 
-Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const std::string& text, const TopicVisibility& sees) {
+Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const std::string& text,
+                                                   const TopicVisibility& sees) {
   if (text.empty()) return Match::unchanged;
   Pattern& pattern = patterns_.at(text);
   if (!pattern.next_topic) {
-    const std::int64_t as_of = std::max(context.step.image.topics_as_of(), context.step.image.acls_as_of());
+    const std::int64_t as_of =
+        std::max(context.step.image.topics_as_of(), context.step.image.acls_as_of());
     if (std::exchange(pattern.topics_as_of, as_of) == as_of) return Match::unchanged;
     pattern.next_topic.emplace();
   }
@@ -128,7 +132,9 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
   if (pattern.next_topic) return Match::unfinished;
 
   std::vector<std::string> found = std::exchange(pattern.found, {});
-  if (const Outcome<> fits = context.check_write(record_bytes(found), "the topics of a regular expression"); !fits) {
+  if (const Outcome<> fits =
+          context.check_write(record_bytes(found), "the topics of a regular expression");
+      !fits) {
     bytes_ -= names_bytes(found);
     return fits.error();
   }
@@ -141,8 +147,8 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
   return Match::changed;
 }
 
-Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text, Pattern& pattern,
-                                    const TopicVisibility& sees) {
+Outcome<> Subscriptions::match_some(GroupContext& context, const std::string& text,
+                                    Pattern& pattern, const TopicVisibility& sees) {
   // At worst a match runs each instruction of the expression for each byte of the name.
   constexpr std::size_t instructions_max = 2'000'000;
   constexpr std::size_t instructions_per_check = 200;
@@ -173,7 +179,8 @@ Outcome<NumberedTopics> Subscriptions::number(const metadata::ClusterImage& imag
     use.number = numbering.begin_subscription();
     numbering.add(subscription.topics);
     const auto pattern = patterns_.find(subscription.pattern);
-    if (pattern != patterns_.end() && pattern->second.matched) numbering.add(pattern->second.matched->topics);
+    if (pattern != patterns_.end() && pattern->second.matched)
+      numbering.add(pattern->second.matched->topics);
     if (numbering.names_seen() > topic_names_max) {
       return ApiError(ErrorCode::group_max_size_reached,
                       "the different subscriptions of the group have more than a million topics");
@@ -184,9 +191,11 @@ Outcome<NumberedTopics> Subscriptions::number(const metadata::ClusterImage& imag
 
 std::set<std::string> Subscriptions::topics() const {
   std::set<std::string> topics;
-  for (const auto& [subscription, use] : entries_) topics.insert(subscription.topics.begin(), subscription.topics.end());
+  for (const auto& [subscription, use] : entries_)
+    topics.insert(subscription.topics.begin(), subscription.topics.end());
   for (const auto& [text, pattern] : patterns_) {
-    if (pattern.matched) topics.insert(pattern.matched->topics.begin(), pattern.matched->topics.end());
+    if (pattern.matched)
+      topics.insert(pattern.matched->topics.begin(), pattern.matched->topics.end());
   }
   return topics;
 }
@@ -200,7 +209,8 @@ std::size_t Subscriptions::repeated_bytes() const {
 
 void Subscriptions::add_records(const std::string& group_id, std::vector<Record>& records) const {
   for (const auto& [text, pattern] : patterns_) {
-    if (pattern.matched) records.push_back({{group_id, RecordType::pattern, text}, *pattern.matched});
+    if (pattern.matched)
+      records.push_back({{group_id, RecordType::pattern, text}, *pattern.matched});
   }
 }
 

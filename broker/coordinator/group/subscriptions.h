@@ -1,5 +1,6 @@
-// Subscriptions: the topics that the members of a consumer group subscribe to. Members with equal subscriptions share one entry,
-// and the group matches each regular expression only once. If there are many topics, matching is spread over several heartbeats.
+// Subscriptions: the topics that the members of a consumer group subscribe to. Members with equal
+// subscriptions share one entry, and the group matches each regular expression only once. If there
+// are many topics, matching is spread over several heartbeats.
 #pragma once
 
 #include <compare>
@@ -16,7 +17,7 @@ namespace faultline::group {
 
 struct Subscription {
   std::vector<std::string> topics;  // The topic names, sorted and without duplicates.
-  std::string pattern;  // The regular expression, or an empty string if there is none.
+  std::string pattern;              // The regular expression, or an empty string if there is none.
 
   auto operator<=>(const Subscription&) const = default;
 
@@ -52,10 +53,12 @@ class Subscriptions {
   bool restore(const std::string& pattern, PatternValue value);
 
   enum class Match : std::uint8_t { unchanged, changed, unfinished };
-  /// Starts to match `pattern` if the cluster's topics or ACLs have changed, or continues an unfinished match. The result
-  /// is shared by all members with that pattern. As in Kafka, it has only topics that the calling member `sees`.
+  /// Starts to match `pattern` if the cluster's topics or ACLs have changed, or continues an
+  /// unfinished match. The result is shared by all members with that pattern. As in Kafka, it has
+  /// only topics that the calling member `sees`.
   /// Errors: GROUP_MAX_SIZE_REACHED.
-  Outcome<Match> match(GroupContext& context, const std::string& pattern, const TopicVisibility& sees);
+  Outcome<Match> match(GroupContext& context, const std::string& pattern,
+                       const TopicVisibility& sees);
 
   /// Errors: GROUP_MAX_SIZE_REACHED, if the different subscriptions have too many topics together.
   Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
@@ -70,12 +73,14 @@ class Subscriptions {
   struct Pattern {
     std::size_t subscriptions = 0;
     std::optional<PatternValue> matched;
-    std::int64_t topics_as_of = -1;  // The version of the topics and ACLs when the last match began.
+    // The version of the topics and ACLs when the last match began.
+    std::int64_t topics_as_of = -1;
     std::optional<std::string> next_topic;  // The topic at which an unfinished match continues.
-    std::vector<std::string> found;  // The topics that the unfinished match has found.
+    std::vector<std::string> found;         // The topics that the unfinished match has found.
   };
 
-  Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern, const TopicVisibility& sees);
+  Outcome<> match_some(GroupContext& context, const std::string& text, Pattern& pattern,
+                       const TopicVisibility& sees);
 
   std::map<Subscription, Use> entries_;
   std::map<std::string, Pattern> patterns_;

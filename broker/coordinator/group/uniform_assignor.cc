@@ -1,8 +1,9 @@
-// The uniform assignor works in three passes. First, members keep the previous partitions that they still subscribe to. Second,
-// each free partition goes to the subscriber with the fewest partitions. Third, the assignor moves partitions from the member
-// with the most partitions to a member with at least two fewer, if necessary along a chain of members. When no such chain is left
-// the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite graphs and load balancing",
-// 2006).
+// The uniform assignor works in three passes. First, members keep the previous partitions that they
+// still subscribe to. Second, each free partition goes to the subscriber with the fewest
+// partitions. Third, the assignor moves partitions from the member with the most partitions to a
+// member with at least two fewer, if necessary along a chain of members. When no such chain is left
+// the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite
+// graphs and load balancing", 2006).
 #include <algorithm>
 #include <functional>
 #include <numeric>
@@ -28,7 +29,8 @@ class UniformAssignor {
         subscription_seen_(problem.subscriptions.size()),
         reached_by_(problem.subscriptions.size()) {
     for (std::uint32_t i = 0; i < problem.subscriptions.size(); ++i) {
-      for (const std::uint32_t topic : problem.subscriptions[i]) subscriptions_of_[topic].push_back(i);
+      for (const std::uint32_t topic : problem.subscriptions[i])
+        subscriptions_of_[topic].push_back(i);
     }
   }
 
@@ -40,21 +42,24 @@ class UniformAssignor {
   }
 
  private:
-  /// A sort key: the upper 32 bits hold the size of a member's share, and the lower 32 bits hold the member's index.
+  /// A sort key: the upper 32 bits hold the size of a member's share, and the lower 32 bits hold
+  /// the member's index.
   using Rank = std::uint64_t;
   /// A partition that a member could give away, identified by its index in the member's share.
   struct Offer {
     std::uint32_t member = 0;
     std::size_t position = 0;
   };
-  /// With unfavourable subscriptions, finding the best balance takes seconds. So the work is limited, and the next assignment
-  /// continues from this result.
+  /// With unfavourable subscriptions, finding the best balance takes seconds. So the work is
+  /// limited, and the next assignment continues from this result.
   static constexpr std::size_t balance_steps_max = 8'000'000;
   static constexpr std::uint32_t settled = UINT32_MAX;
 
   static std::uint32_t member_of(Rank rank) { return static_cast<std::uint32_t>(rank); }
   Rank rank_of(std::uint32_t member) const { return Rank{shares_[member].size()} << 32 | member; }
-  std::uint32_t subscription_of(std::uint32_t member) const { return problem_.members[member].subscription; }
+  std::uint32_t subscription_of(std::uint32_t member) const {
+    return problem_.members[member].subscription;
+  }
 
   void unrank(std::uint32_t member) { ranks_[subscription_of(member)].erase(rank_of(member)); }
   void rank(std::uint32_t member) {
@@ -77,8 +82,8 @@ class UniformAssignor {
         share.push_back({topic, partition});
       }
 
-      // A member gives partitions away from the end of its share. With this order it gives some of each topic, and not a whole
-      // topic.
+      // A member gives partitions away from the end of its share. With this order it gives some of
+      // each topic, and not a whole topic.
       std::sort(share.begin(), share.end(), [](NumberedPartition a, NumberedPartition b) {
         return std::pair(a.partition, a.topic) < std::pair(b.partition, b.topic);
       });
@@ -97,9 +102,12 @@ class UniformAssignor {
   }
 
   void hand_out(std::uint32_t topic, const std::vector<bool>& kept) {
-    if (subscriptions_of_[topic].empty() || std::find(kept.begin(), kept.end(), false) == kept.end()) return;
+    if (subscriptions_of_[topic].empty() ||
+        std::find(kept.begin(), kept.end(), false) == kept.end())
+      return;
     std::vector<Rank> candidates;
-    for (const std::uint32_t subscription : subscriptions_of_[topic]) candidates.push_back(lightest_[subscription]);
+    for (const std::uint32_t subscription : subscriptions_of_[topic])
+      candidates.push_back(lightest_[subscription]);
     std::priority_queue takers(std::greater<>(), std::move(candidates));
     for (std::uint32_t partition = 0; partition < kept.size(); ++partition) {
       if (kept[partition]) continue;
@@ -127,7 +135,8 @@ class UniformAssignor {
       } else {
         // Later givers have no more partitions than this giver, so they would find no taker among
         // these members either.
-        for (const std::uint32_t subscription : reached_) subscription_seen_[subscription] = settled;
+        for (const std::uint32_t subscription : reached_)
+          subscription_seen_[subscription] = settled;
       }
     }
   }
@@ -177,7 +186,8 @@ class UniformAssignor {
       const Offer offer = reached_by_[subscription_of(to)];
       Share& share = shares_[offer.member];
       // The partitions that found no taker go to the front, where the next search looks last.
-      std::rotate(share.begin(), share.begin() + static_cast<std::ptrdiff_t>(offer.position) + 1, share.end());
+      std::rotate(share.begin(), share.begin() + static_cast<std::ptrdiff_t>(offer.position) + 1,
+                  share.end());
       shares_[to].push_back(share.back());
       share.pop_back();
       to = offer.member;
@@ -187,7 +197,8 @@ class UniformAssignor {
   }
 
   const AssignmentProblem& problem_;
-  std::vector<std::vector<std::uint32_t>> subscriptions_of_;  // The subscriptions that include each topic.
+  // The subscriptions that include each topic.
+  std::vector<std::vector<std::uint32_t>> subscriptions_of_;
   std::vector<Share> shares_;
   std::vector<std::set<Rank>> ranks_;  // The members of each subscription.
   std::vector<Rank> lightest_;  // The member with the fewest partitions in each subscription.
@@ -196,13 +207,16 @@ class UniformAssignor {
   std::size_t steps_ = 0;
   std::uint32_t search_ = 0;
   std::vector<std::uint32_t> topic_seen_;  // The last search that visited each topic.
-  std::vector<std::uint32_t> subscription_seen_;  // The last search that visited each subscription, or `settled`.
+  // The last search that visited each subscription, or `settled`.
+  std::vector<std::uint32_t> subscription_seen_;
   std::vector<Offer> reached_by_;
   std::vector<std::uint32_t> reached_;
 };
 
 }  // namespace
 
-std::vector<Share> assign_uniform(const AssignmentProblem& problem) { return UniformAssignor(problem).assign(); }
+std::vector<Share> assign_uniform(const AssignmentProblem& problem) {
+  return UniformAssignor(problem).assign();
+}
 
 }  // namespace faultline::group

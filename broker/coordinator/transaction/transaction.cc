@@ -14,8 +14,9 @@ namespace {
 using codec::field;
 using codec::tagged;
 
-constexpr std::array<std::string_view, 8> state_names{"Empty",          "Ongoing",       "PrepareCommit", "PrepareAbort",
-                                                      "CompleteCommit", "CompleteAbort", "Dead",          "PrepareEpochFence"};
+constexpr std::array<std::string_view, 8> state_names{
+    "Empty",          "Ongoing",       "PrepareCommit", "PrepareAbort",
+    "CompleteCommit", "CompleteAbort", "Dead",          "PrepareEpochFence"};
 
 constexpr std::int16_t key_type = 0;
 constexpr codec::Version flexible_value = 1;
@@ -48,22 +49,27 @@ struct LogValue {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
-                      field("timeout_ms", &Self::timeout_ms), field("status", &Self::status),
-                      field("partitions", &Self::partitions), field("last_update_ms", &Self::last_update_ms),
-                      field("start_ms", &Self::start_ms),
-                      field("previous_producer_id", &Self::previous_producer_id, tagged(0, flexible_value)),
-                      field("next_producer_id", &Self::next_producer_id, tagged(1, flexible_value)),
-                      field("client_transaction_version", &Self::client_transaction_version, tagged(2, flexible_value)),
-                      field("previous_producer_epoch", &Self::previous_producer_epoch, tagged(codec::own_tags, flexible_value)));
+    return field_list(
+        field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+        field("timeout_ms", &Self::timeout_ms), field("status", &Self::status),
+        field("partitions", &Self::partitions), field("last_update_ms", &Self::last_update_ms),
+        field("start_ms", &Self::start_ms),
+        field("previous_producer_id", &Self::previous_producer_id, tagged(0, flexible_value)),
+        field("next_producer_id", &Self::next_producer_id, tagged(1, flexible_value)),
+        field("client_transaction_version", &Self::client_transaction_version,
+              tagged(2, flexible_value)),
+        field("previous_producer_epoch", &Self::previous_producer_epoch,
+              tagged(codec::own_tags, flexible_value)));
   }
 };
 
 Result<std::vector<TopicPartition>> partitions_of(const LogValue& value) {
   std::vector<TopicPartition> partitions;
-  if (!value.partitions || value.status == static_cast<std::int8_t>(State::empty)) return partitions;
+  if (!value.partitions || value.status == static_cast<std::int8_t>(State::empty))
+    return partitions;
   for (const LogValue::Topic& topic : *value.partitions) {
-    if (!metadata::check_topic_name(topic.topic)) return Error(Errc::malformed, "the name of a topic");
+    if (!metadata::check_topic_name(topic.topic))
+      return Error(Errc::malformed, "the name of a topic");
     for (const std::int32_t index : topic.partition_ids) partitions.push_back({topic.topic, index});
   }
   std::ranges::sort(partitions);
@@ -94,17 +100,19 @@ Result<std::string> decode_key(Bytes key) {
 }
 
 Blob encode_value(const Transaction& transaction) {
-  LogValue value{.producer_id = transaction.producer.id,
-                 .producer_epoch = transaction.producer.epoch,
-                 .timeout_ms = transaction.timeout_ms,
-                 .status = static_cast<std::int8_t>(transaction.state),
-                 .last_update_ms = transaction.updated_ms,
-                 .start_ms = transaction.started_ms,
-                 .previous_producer_id = transaction.previous.id,
-                 .next_producer_id = transaction.next_producer_id,
-                 .client_transaction_version = transaction.bumped ? version_with_bumps : std::int16_t{0},
-                 .previous_producer_epoch = transaction.previous.epoch};
-  if (transaction.state != State::empty) value.partitions = by_topic<LogValue::Topic>(transaction.partitions);
+  LogValue value{
+      .producer_id = transaction.producer.id,
+      .producer_epoch = transaction.producer.epoch,
+      .timeout_ms = transaction.timeout_ms,
+      .status = static_cast<std::int8_t>(transaction.state),
+      .last_update_ms = transaction.updated_ms,
+      .start_ms = transaction.started_ms,
+      .previous_producer_id = transaction.previous.id,
+      .next_producer_id = transaction.next_producer_id,
+      .client_transaction_version = transaction.bumped ? version_with_bumps : std::int16_t{0},
+      .previous_producer_epoch = transaction.previous.epoch};
+  if (transaction.state != State::empty)
+    value.partitions = by_topic<LogValue::Topic>(transaction.partitions);
   codec::Encoder encoder;
   encoder.integer(flexible_value);
   codec::write(encoder, value, {flexible_value, true});
@@ -115,7 +123,8 @@ std::size_t record_bytes(const std::string& transactional_id, const Transaction&
   std::size_t bytes = 80 + transactional_id.size();
   std::string_view topic;
   for (const TopicPartition& partition : transaction.partitions) {
-    bytes += sizeof(partition.partition) + (partition.topic == topic ? 0 : 6 + partition.topic.size());
+    bytes +=
+        sizeof(partition.partition) + (partition.topic == topic ? 0 : 6 + partition.topic.size());
     topic = partition.topic;
   }
   return bytes;
@@ -125,15 +134,18 @@ Result<Transaction> decode_value(Bytes bytes) {
   codec::Reader reader(Slice::copy_of(bytes));
   codec::Version version = 0;
   if (!reader.integer(version)) return reader.error();
-  if (version < 0 || version > flexible_value) return Error(Errc::unsupported, "a value of version " + std::to_string(version));
+  if (version < 0 || version > flexible_value)
+    return Error(Errc::unsupported, "a value of version " + std::to_string(version));
 
   LogValue value;
   if (!codec::read(reader, value, {version, version == flexible_value})) return reader.error();
 
   const auto state = static_cast<State>(value.status);
-  if (state < State::empty || state > State::complete_abort) return Error(Errc::malformed, "the state of a transaction");
+  if (state < State::empty || state > State::complete_abort)
+    return Error(Errc::malformed, "the state of a transaction");
   const bool cannot_end = state == State::ongoing && value.producer_epoch == exhausted_epoch;
-  if (value.producer_id < 0 || value.producer_epoch < 0 || cannot_end) return Error(Errc::malformed, "the producer");
+  if (value.producer_id < 0 || value.producer_epoch < 0 || cannot_end)
+    return Error(Errc::malformed, "the producer");
   if (value.timeout_ms <= 0) return Error(Errc::malformed, "the timeout");
 
   std::vector<TopicPartition> partitions = TRY(partitions_of(value));

@@ -1,4 +1,5 @@
-// The records, timers and memory accounting of TransactionMachine. The rules for requests are in transaction_machine_requests.cc.
+// The records, timers and memory accounting of TransactionMachine. The rules for requests are in
+// transaction_machine_requests.cc.
 #include "broker/coordinator/transaction/transaction_machine.h"
 
 #include <fmt/format.h>
@@ -17,11 +18,13 @@ using std::chrono::milliseconds;
 // Estimates the memory of one transactional id, including the copies that MarkerSender makes.
 std::size_t bytes_of(const std::string& id, const Transaction& transaction) {
   std::size_t bytes = 512 + 2 * id.size();
-  for (const TopicPartition& partition : transaction.partitions) bytes += 128 + 2 * partition.topic.size();
+  for (const TopicPartition& partition : transaction.partitions)
+    bytes += 128 + 2 * partition.topic.size();
   return bytes;
 }
 
-// The age is clamped, because the timestamp comes from another broker's clock, which may be ahead or behind by any amount.
+// The age is clamped, because the timestamp comes from another broker's clock, which may be ahead
+// or behind by any amount.
 Duration age_within(std::int64_t then_ms, std::int64_t now_ms, Duration limit) {
   return milliseconds(now_ms - std::clamp<std::int64_t>(then_ms, now_ms - limit / 1ms, now_ms));
 }
@@ -62,7 +65,8 @@ void TransactionMachine::track(const Entries::value_type& item, bool present) {
   if (entry.transaction.is_prepared()) return;
   const bool ongoing = entry.transaction.state == State::ongoing;
   Timers& timers = ongoing ? ongoing_ : idle_;
-  const Time due = entry.since + (ongoing ? milliseconds(entry.transaction.timeout_ms) : commons_.id_expiration);
+  const Time due =
+      entry.since + (ongoing ? milliseconds(entry.transaction.timeout_ms) : commons_.id_expiration);
   if (present) {
     timers.emplace(due, id);
   } else {
@@ -87,16 +91,19 @@ void TransactionMachine::erase(const std::string& id) {
 void TransactionMachine::write(Step& step, const std::string& id, Transaction transaction) {
   const Entry* before = find(id);
   const bool ongoing = transaction.state == State::ongoing;
-  const Time since = ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
+  const Time since =
+      ongoing && before->transaction.state == State::ongoing ? before->since : step.now;
   transaction.updated_ms = step.wall_ms;
   // Known bug: the next coordinator does not know of the partitions, and sends them no marker.
-  if (bug(bugs::redpanda_6018) && ongoing) return put(id, {std::move(transaction), before->offset, since});
+  if (bug(bugs::redpanda_6018) && ongoing)
+    return put(id, {std::move(transaction), before->offset, since});
   const std::int64_t offset = step.write({encode_key(id), encode_value(transaction)});
   if (transaction.is_prepared()) decisions_.push_back({id, transaction, offset});
   put(id, {std::move(transaction), offset, since});
 }
 
-void TransactionMachine::prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps) {
+void TransactionMachine::prepare(Step& step, const std::string& id, Transaction transaction,
+                                 bool commit, bool bumps) {
   ENSURE(transaction.producer.epoch < exhausted_epoch);
   transaction.state = commit ? State::prepare_commit : State::prepare_abort;
   transaction.bumped = bumps;
@@ -118,13 +125,16 @@ void TransactionMachine::expire_oldest(Step& step) {
   erase(id);
 }
 
-// New ids may use only three quarters of the memory. The rest is reserved for the transactions of known ids. When memory is
-// short, an id expires as soon as it has been idle for longer than the maximum transaction timeout.
+// New ids may use only three quarters of the memory. The rest is reserved for the transactions of
+// known ids. When memory is short, an id expires as soon as it has been idle for longer than the
+// maximum transaction timeout.
 Outcome<> TransactionMachine::free_memory_for_id(Step& step) {
   constexpr std::size_t expired_max = 16;
   while (commons_.bytes >= commons_.bytes_max / 4 * 3) {
-    const bool has_old = !idle_.empty() && step.now - find(idle_.begin()->second)->since > commons_.timeout_max;
-    if (!has_old || step.records.size() >= expired_max) return ApiError(ErrorCode::throttling_quota_exceeded);
+    const bool has_old =
+        !idle_.empty() && step.now - find(idle_.begin()->second)->since > commons_.timeout_max;
+    if (!has_old || step.records.size() >= expired_max)
+      return ApiError(ErrorCode::throttling_quota_exceeded);
     expire_oldest(step);
   }
   return {};
@@ -133,7 +143,9 @@ Outcome<> TransactionMachine::free_memory_for_id(Step& step) {
 Outcome<> TransactionMachine::check_excess(const std::string& id, const Transaction& next) const {
   const Entry* entry = find(id);
   const std::size_t before = entry == nullptr ? 0 : bytes_of(id, entry->transaction);
-  if (bytes_of(id, next) <= before + commons_.excess.budget_for(before, static_cast<std::size_t>(commons_.bytes_max))) return {};
+  if (bytes_of(id, next) <=
+      before + commons_.excess.budget_for(before, static_cast<std::size_t>(commons_.bytes_max)))
+    return {};
   return ApiError(ErrorCode::throttling_quota_exceeded);
 }
 
@@ -153,9 +165,11 @@ void TransactionMachine::loaded(Step& step) {
     Entry& entry = item.second;
     const Transaction& transaction = entry.transaction;
     track(item, false);
-    entry.since = step.now - (transaction.state == State::ongoing
-                                  ? age_within(transaction.started_ms, step.wall_ms, milliseconds(transaction.timeout_ms))
-                                  : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
+    entry.since =
+        step.now - (transaction.state == State::ongoing
+                        ? age_within(transaction.started_ms, step.wall_ms,
+                                     milliseconds(transaction.timeout_ms))
+                        : age_within(transaction.updated_ms, step.wall_ms, commons_.id_expiration));
     track(item, true);
     // Known bug: the coordinator assumes that the previous coordinator has written the markers.
     if (bug(bugs::prepare_not_resumed)) continue;
@@ -167,7 +181,8 @@ void TransactionMachine::loaded(Step& step) {
 }
 
 Time TransactionMachine::next_deadline() const {
-  return std::min(ongoing_.empty() ? no_deadline : ongoing_.begin()->first, idle_.empty() ? no_deadline : idle_.begin()->first);
+  return std::min(ongoing_.empty() ? no_deadline : ongoing_.begin()->first,
+                  idle_.empty() ? no_deadline : idle_.begin()->first);
 }
 
 void TransactionMachine::tick(Step& step) {
@@ -178,7 +193,8 @@ void TransactionMachine::tick(Step& step) {
   Transaction transaction = entries_.at(id).transaction;
   // Known bug: the producer is not fenced, so it commits its remaining writes as if they were the
   // whole transaction.
-  if (bug(bugs::kafka_6119)) return prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/false);
+  if (bug(bugs::kafka_6119))
+    return prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/false);
   transaction.previous = transaction.producer;
   prepare(step, id, std::move(transaction), /*commit=*/false, /*bumps=*/true);
 }
@@ -187,9 +203,10 @@ std::vector<std::string> TransactionMachine::durable_state() const {
   std::vector<std::string> lines;
   for (const auto& [id, entry] : entries_) {
     const Transaction& t = entry.transaction;
-    lines.push_back(fmt::format("{} at {}: {}, producer {}/{} after {}/{} before {}, bumped {}, {} ms from {}, updated {}:", id,
-                                entry.offset, name_of(t.state), t.producer.id, t.producer.epoch, t.previous.id, t.previous.epoch,
-                                t.next_producer_id, t.bumped, t.timeout_ms, t.started_ms, t.updated_ms));
+    lines.push_back(fmt::format(
+        "{} at {}: {}, producer {}/{} after {}/{} before {}, bumped {}, {} ms from {}, updated {}:",
+        id, entry.offset, name_of(t.state), t.producer.id, t.producer.epoch, t.previous.id,
+        t.previous.epoch, t.next_producer_id, t.bumped, t.timeout_ms, t.started_ms, t.updated_ms));
     for (const TopicPartition& partition : t.partitions) lines.back() += " " + to_string(partition);
   }
   return lines;

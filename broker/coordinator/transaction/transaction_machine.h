@@ -1,12 +1,15 @@
-// TransactionMachine: the state machine of the transaction coordinator for one partition of __transaction_state. It does no I/O.
-// It corresponds to Kafka's TransactionStateManager and the rules in Kafka's TransactionCoordinator.
+// TransactionMachine: the state machine of the transaction coordinator for one partition of
+// __transaction_state. It does no I/O. It corresponds to Kafka's TransactionStateManager and the
+// rules in Kafka's TransactionCoordinator.
 //
-//   Empty, Complete*  --add()-->  Ongoing  --end(), init(), the timeout-->  Prepare*  --complete()-->  Complete*
+//   Empty, Complete*  --add()-->  Ongoing  --end(), init(), the timeout-->  Prepare*
+//                                          --complete()-->  Complete*
 //
-// The outcome is final when the Prepare* record is committed. The driver then writes a marker to each partition, and calls
-// complete(). In version 1 of the protocol (KIP-98) a producer keeps its epoch over many transactions. In version 2 (KIP-890)
-// each commit or abort raises the epoch, so that a late request cannot affect the next transaction. Each EndTxn request chooses
-// its version; the transactional id has no fixed version.
+// The outcome is final when the Prepare* record is committed. The driver then writes a marker to
+// each partition, and calls complete(). In version 1 of the protocol (KIP-98) a producer keeps its
+// epoch over many transactions. In version 2 (KIP-890) each commit or abort raises the epoch, so
+// that a late request cannot affect the next transaction. Each EndTxn request chooses its version;
+// the transactional id has no fixed version.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +38,8 @@ struct Commons {
   std::int64_t bytes_max = INT64_MAX;  // transaction.coordinator.max.bytes
   std::size_t record_bytes_max = SIZE_MAX;
   std::int64_t bytes = 0;
-  coordinator::Excess excess{4 << 10};  // An ordinary transactional id has a transaction with about 20 partitions.
+  /// An ordinary transactional id has a transaction with about 20 partitions.
+  coordinator::Excess excess{4 << 10};
 };
 
 /// A prepared transaction, whose markers are due once its record is committed.
@@ -54,8 +58,10 @@ struct Ending {
 /// An unused producer id, if needs_producer_id() has asked for one.
 using FreshId = std::optional<std::int64_t>;
 
-/// Whether a transaction can have the partition. Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION.
-Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
+/// Whether a transaction can have the partition. Errors: UNKNOWN_TOPIC_OR_PARTITION,
+/// INVALID_TOPIC_EXCEPTION.
+Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic,
+                          std::int32_t index);
 
 class TransactionMachine final : public coordinator::StateMachine {
  public:
@@ -75,17 +81,21 @@ class TransactionMachine final : public coordinator::StateMachine {
   TransactionMachine& operator=(const TransactionMachine&) = delete;
 
   // --- requests (transaction_machine_requests.cc) ---
-  // CONCURRENT_TRANSACTIONS means that the id is in Prepare*. The caller may try again after complete().
+  // CONCURRENT_TRANSACTIONS means that the id is in Prepare*. The caller may try again after
+  // complete().
 
   /// Returns whether init() or end() may need a FreshId.
   bool needs_producer_id(std::string_view id) const;
-  /// InitProducerId: fences earlier producers of the id, and aborts their open transaction. `expected` is the current id and
-  /// epoch of a client that only wants a new epoch (KIP-360).
+  /// InitProducerId: fences earlier producers of the id, and aborts their open transaction.
+  /// `expected` is the current id and epoch of a client that only wants a new epoch (KIP-360).
   /// Errors: INVALID_TRANSACTION_TIMEOUT, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED (no memory).
-  Outcome<Producer> init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected, FreshId fresh);
+  Outcome<Producer> init(Step& step, const std::string& id, std::int32_t timeout_ms,
+                         Producer expected, FreshId fresh);
   /// Adds all of `partitions` or none. Requires: they pass check_partition().
-  /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED, POLICY_VIOLATION (too large a record).
-  Outcome<> add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions);
+  /// Errors: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, THROTTLING_QUOTA_EXCEEDED,
+  /// POLICY_VIOLATION (too large a record).
+  Outcome<> add(Step& step, const std::string& id, Producer producer,
+                std::vector<TopicPartition> partitions);
   /// Errors: TRANSACTION_ABORTABLE (the partition is not in an ongoing transaction); as add().
   Outcome<> verify(std::string_view id, Producer producer, const TopicPartition& partition) const;
   /// Handles EndTxn, and returns the producer of the next transaction.
@@ -113,11 +123,13 @@ class TransactionMachine final : public coordinator::StateMachine {
   std::vector<std::string> durable_state() const override;
 
  private:
-  using Timers = std::set<std::pair<Time, std::string_view>>;  // The string views point to the keys of entries_.
+  /// The string views point to the keys of entries_.
+  using Timers = std::set<std::pair<Time, std::string_view>>;
 
   // transaction_machine_requests.cc
   Outcome<const Transaction*> held_by(std::string_view id, Producer producer) const;
-  Outcome<Producer> end_again(Step& step, const std::string& id, Transaction ended, bool commit, FreshId fresh);
+  Outcome<Producer> end_again(Step& step, const std::string& id, Transaction ended, bool commit,
+                              FreshId fresh);
 
   // transaction_machine.cc
   void prepare(Step& step, const std::string& id, Transaction transaction, bool commit, bool bumps);
@@ -135,7 +147,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   // Volatile.
   std::int64_t bytes_ = 0;
   Timers ongoing_;  // The ongoing transactions, ordered by their deadlines.
-  Timers idle_;  // The idle transactional ids, ordered by their expiry times.
+  Timers idle_;     // The idle transactional ids, ordered by their expiry times.
   std::vector<Decision> decisions_;
 };
 

@@ -1,5 +1,6 @@
-// The decisions of TransactionMachine for the requests of producers. A client retries a request whose response was lost, so each
-// rule must distinguish a retry from the request of a zombie (a fenced producer).
+// The decisions of TransactionMachine for the requests of producers. A client retries a request
+// whose response was lost, so each rule must distinguish a retry from the request of a zombie (a
+// fenced producer).
 #include <algorithm>
 #include <iterator>
 
@@ -26,11 +27,13 @@ ApiError not_the_holder(const Transaction& transaction, Producer producer) {
 
 }  // namespace
 
-Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index) {
+Outcome<> check_partition(const metadata::ClusterImage& image, std::string_view topic,
+                          std::int32_t index) {
   const metadata::TopicImage* found = image.topic(topic);
   if (found == nullptr || index < 0 || index >= std::ssize(found->partitions))
     return ApiError(ErrorCode::unknown_topic_or_partition);
-  if (metadata::is_internal_topic(topic) && topic != metadata::offsets_topic) return ApiError(ErrorCode::invalid_topic_exception);
+  if (metadata::is_internal_topic(topic) && topic != metadata::offsets_topic)
+    return ApiError(ErrorCode::invalid_topic_exception);
   return {};
 }
 
@@ -39,15 +42,18 @@ bool TransactionMachine::needs_producer_id(std::string_view id) const {
   return entry == nullptr || entry->transaction.holder().epoch >= exhausted_epoch - 1;
 }
 
-Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id, std::int32_t timeout_ms, Producer expected,
+Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id,
+                                           std::int32_t timeout_ms, Producer expected,
                                            FreshId fresh) {
-  if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max) return ApiError(ErrorCode::invalid_transaction_timeout);
+  if (timeout_ms <= 0 || timeout_ms * 1ms > commons_.timeout_max)
+    return ApiError(ErrorCode::invalid_transaction_timeout);
 
   Transaction next;
   if (const Entry* entry = find(id)) {
     next = entry->transaction;
     const bool repeated = was_holder(next, expected);
-    if (expected != Producer() && !repeated && !is_holder(next, expected)) return ApiError(ErrorCode::producer_fenced);
+    if (expected != Producer() && !repeated && !is_holder(next, expected))
+      return ApiError(ErrorCode::producer_fenced);
     if (next.is_prepared()) return ApiError(ErrorCode::concurrent_transactions);
     if (next.state == State::ongoing) {
       reachable(probes::open_transaction_fenced);
@@ -63,11 +69,13 @@ Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id, st
 
   const bool needs_id = next.producer == Producer() || next.producer.epoch == exhausted_epoch;
   const Producer producer = needs_id ? Producer{fresh.value(), 0} : next.producer;
-  write(step, id, {.producer = producer, .previous = expected, .timeout_ms = timeout_ms, .partitions = {}});
+  write(step, id,
+        {.producer = producer, .previous = expected, .timeout_ms = timeout_ms, .partitions = {}});
   return producer;
 }
 
-Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id, Producer producer) const {
+Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id,
+                                                        Producer producer) const {
   const Entry* entry = find(id);
   if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
   if (!is_holder(entry->transaction, producer)) return not_the_holder(entry->transaction, producer);
@@ -75,33 +83,43 @@ Outcome<const Transaction*> TransactionMachine::held_by(std::string_view id, Pro
   return &entry->transaction;
 }
 
-Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer producer, std::vector<TopicPartition> partitions) {
+Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer producer,
+                                  std::vector<TopicPartition> partitions) {
   const Transaction* present = TRY(held_by(id, producer));
   std::ranges::sort(partitions);
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
-  if (present->state == State::ongoing && std::ranges::includes(present->partitions, partitions)) return {};
+  if (present->state == State::ongoing && std::ranges::includes(present->partitions, partitions))
+    return {};
   Transaction next = *present;
   next.partitions.clear();
   std::ranges::set_union(present->partitions, partitions, std::back_inserter(next.partitions));
-  if (record_bytes(id, next) > commons_.record_bytes_max) return ApiError(ErrorCode::policy_violation);
+  if (record_bytes(id, next) > commons_.record_bytes_max)
+    return ApiError(ErrorCode::policy_violation);
   TRY(check_excess(id, next));
-  // Transactions with many partitions may use only seven eighths of the memory. The rest is reserved for ordinary transactions.
+  // Transactions with many partitions may use only seven eighths of the memory. The rest is
+  // reserved for ordinary transactions.
   constexpr std::size_t usual_partitions_max = 64;
-  const std::int64_t limit = next.partitions.size() > usual_partitions_max ? commons_.bytes_max / 8 * 7 : commons_.bytes_max;
+  const std::int64_t limit = next.partitions.size() > usual_partitions_max
+                                 ? commons_.bytes_max / 8 * 7
+                                 : commons_.bytes_max;
   if (commons_.bytes >= limit) return ApiError(ErrorCode::throttling_quota_exceeded);
   if (std::exchange(next.state, State::ongoing) != State::ongoing) next.started_ms = step.wall_ms;
-  next.previous = {};  // The client has received the last response, so it will not retry that request.
+  // The client has received the last response, so it will not retry that request.
+  next.previous = {};
   write(step, id, std::move(next));
   return {};
 }
 
-Outcome<> TransactionMachine::verify(std::string_view id, Producer producer, const TopicPartition& partition) const {
+Outcome<> TransactionMachine::verify(std::string_view id, Producer producer,
+                                     const TopicPartition& partition) const {
   const Transaction* present = TRY(held_by(id, producer));
-  if (!std::ranges::binary_search(present->partitions, partition)) return ApiError(ErrorCode::transaction_abortable);
+  if (!std::ranges::binary_search(present->partitions, partition))
+    return ApiError(ErrorCode::transaction_abortable);
   return {};
 }
 
-Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, const Ending& ending, FreshId fresh) {
+Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, const Ending& ending,
+                                          FreshId fresh) {
   const Entry* entry = find(id);
   if (entry == nullptr) return ApiError(ErrorCode::invalid_producer_id_mapping);
 
@@ -117,8 +135,10 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
   }
 
   TRY(held_by(id, ending.producer));
-  // In version 2 a client may not know whether a write has begun a transaction, so it can always abort.
-  if (next.state != State::ongoing && (ending.commit || !bumps)) return ApiError(ErrorCode::invalid_txn_state);
+  // In version 2 a client may not know whether a write has begun a transaction, so it can always
+  // abort.
+  if (next.state != State::ongoing && (ending.commit || !bumps))
+    return ApiError(ErrorCode::invalid_txn_state);
 
   if (bumps) next.previous = next.producer;
   if (bumps && next.producer.epoch == exhausted_epoch - 1) next.next_producer_id = fresh.value();
@@ -126,11 +146,12 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
   return entry->transaction.holder();
 }
 
-Outcome<Producer> TransactionMachine::end_again(Step& step, const std::string& id, Transaction ended, bool commit,
-                                                FreshId fresh) {
+Outcome<Producer> TransactionMachine::end_again(Step& step, const std::string& id,
+                                                Transaction ended, bool commit, FreshId fresh) {
   if (ended.commits() != commit) return ApiError(ErrorCode::invalid_txn_state);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
-  // A transaction timeout has used the last epoch. The timer could not allocate a new producer id, so this request does it.
+  // A transaction timeout has used the last epoch. The timer could not allocate a new producer id,
+  // so this request does it.
   if (ended.is_prepared()) return ApiError(ErrorCode::concurrent_transactions);
   ended.producer = {fresh.value(), 0};
   write(step, id, ended);

@@ -18,7 +18,8 @@ Result<> CheckpointFiles::save(const LogCheckpoint& log) {
 
 Result<> CheckpointFiles::save(const EpochCache& epochs) {
   if (contents_.epochs == epochs.entries()) return {};
-  std::vector<EpochStart> entries = epochs.entries();  // Copy the entries, because the cache may change during the write.
+  // Copy the entries, because the cache may change during the write.
+  std::vector<EpochStart> entries = epochs.entries();
   TRY(replace(epoch_file, encode_epochs(epochs), [this] { contents_.epochs.reset(); }));
   contents_.epochs = std::move(entries);
   return {};
@@ -43,7 +44,8 @@ Result<> CheckpointFiles::remove_producers() {
 
 // Calls `unsure` before the rename, because from then on the file may have the old or the new
 // content. An earlier failure leaves the file unchanged.
-Result<> CheckpointFiles::replace(std::string_view name, const Slice& content, const std::function<void()>& unsure) {
+Result<> CheckpointFiles::replace(std::string_view name, const Slice& content,
+                                  const std::function<void()>& unsure) {
   bool synced = true;
   // Known bug: without the syncs, a power cut can leave the new name without its content.
   if (bug(bugs::kafka_16541) && name == epoch_file) synced = false;

@@ -6,9 +6,9 @@
 //   compaction-checkpoint     how far the log is compacted (compaction_checkpoint.h)
 //   damaged, torn, salvaged   empty notes: the log may lack acknowledged records (log_checkpoint.h)
 //
-// A file is replaced as a whole: its new content is written and synced beside it, and renamed over it. If that fails at the
-// rename, the disk may hold the old or the new content. The content then counts as unknown, and the next save writes the file
-// again.
+// A file is replaced as a whole: its new content is written and synced beside it, and renamed over
+// it. If that fails at the rename, the disk may hold the old or the new content. The content then
+// counts as unknown, and the next save writes the file again.
 //
 // Callers read the state to be saved from the log while they hold lock(). Otherwise a slow save
 // could overwrite a newer state with an older one.
@@ -41,7 +41,8 @@ class CheckpointFiles {
   };
 
   /// `config` is the log's live configuration, which may change later. It outlives this.
-  CheckpointFiles(const LogContext& context, const std::string& directory, const LogConfig& config, Contents contents)
+  CheckpointFiles(const LogContext& context, const std::string& directory, const LogConfig& config,
+                  Contents contents)
       : context_(context), directory_(directory), config_(config), contents_(std::move(contents)) {}
 
   const Contents& contents() const { return contents_; }
@@ -61,13 +62,17 @@ class CheckpointFiles {
     return replace(compaction_file, compaction.encode(), [] {});
   }
 
-  /// Creates the file `damaged`, durably. Returns: whether it was not there before. Suspends. Errors: as the disk.
-  Result<bool> mark_damaged() { return leave_note(context_.disk, directory_, damage_file, deadline()); }
+  /// Creates the file `damaged`, durably. Returns: whether it was not there before. Suspends.
+  /// Errors: as the disk.
+  Result<bool> mark_damaged() {
+    return leave_note(context_.disk, directory_, damage_file, deadline());
+  }
   /// Removes one of the notes of log_checkpoint.h, if it is there. Suspends. Errors: as the disk.
   Result<> remove_note(std::string_view note);
 
  private:
-  Result<> replace(std::string_view name, const Slice& content, const std::function<void()>& unsure);
+  Result<> replace(std::string_view name, const Slice& content,
+                   const std::function<void()>& unsure);
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }
   Time deadline() const { return after(context_.clock.now(), config_.io_timeout()); }
 

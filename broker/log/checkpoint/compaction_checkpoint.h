@@ -1,4 +1,5 @@
-// How far a log is compacted. Only a log that was ever rewritten has this file. If it is damaged, the whole log counts as dirty.
+// How far a log is compacted. Only a log that was ever rewritten has this file. If it is damaged,
+// the whole log counts as dirty.
 // Format: docs/internals/formats/checkpoint.md.
 #pragma once
 
@@ -15,7 +16,8 @@ struct CompactionCheckpoint {
   /// Records below this offset may have caused other records to be removed. So the log cannot be
   /// truncated below this offset, and has to start over instead.
   std::int64_t reach = 0;
-  std::int64_t last_horizon_ms = -1;  // The latest delete horizon below the clean end, or -1 if there is none.
+  /// The latest delete horizon below the clean end, or -1 if there is none.
+  std::int64_t last_horizon_ms = -1;
 
   bool operator==(const CompactionCheckpoint&) const = default;
 

@@ -21,10 +21,13 @@ bool in_range(std::int64_t value) {
   return value >= 0 && value <= std::numeric_limits<T>::max();
 }
 
-Error bad(std::string_view what) { return Error(Errc::corrupt, fmt::format("producer state: {}", what)); }
+Error bad(std::string_view what) {
+  return Error(Errc::corrupt, fmt::format("producer state: {}", what));
+}
 
 Result<> add_producer(ProducerEntries& entries, const std::vector<std::int64_t>& numbers) {
-  if (numbers.size() != 4 || numbers[0] < 0 || !in_range<std::int16_t>(numbers[1])) return bad("a producer line");
+  if (numbers.size() != 4 || numbers[0] < 0 || !in_range<std::int16_t>(numbers[1]))
+    return bad("a producer line");
   ProducerEntry entry;
   entry.epoch = static_cast<std::int16_t>(numbers[1]);
   entry.last_offset = numbers[2];
@@ -37,24 +40,28 @@ Result<> add_producer(ProducerEntries& entries, const std::vector<std::int64_t>&
 
 Result<> add_batch(ProducerEntries& entries, const std::vector<std::int64_t>& numbers) {
   if (numbers.size() != 5 || entries.empty()) return bad("a batch line");
-  if (!in_range<std::int32_t>(numbers[0]) || !in_range<std::int32_t>(numbers[1])) return bad("a sequence number");
+  if (!in_range<std::int32_t>(numbers[0]) || !in_range<std::int32_t>(numbers[1]))
+    return bad("a sequence number");
   ProducerEntry& entry = entries.rbegin()->second;
   if (entry.batches().size() == replication::remembered_batches) return bad("too many batches");
-  entry.remember(
-      {static_cast<std::int32_t>(numbers[0]), static_cast<std::int32_t>(numbers[1]), numbers[2], numbers[3], numbers[4]});
+  entry.remember({static_cast<std::int32_t>(numbers[0]), static_cast<std::int32_t>(numbers[1]),
+                  numbers[2], numbers[3], numbers[4]});
   return {};
 }
 
 Result<> add_marker(ProducerEntries& entries, const std::vector<std::int64_t>& numbers) {
-  if (numbers.size() != 3 || entries.empty() || !std::in_range<std::int32_t>(numbers[0])) return bad("a marker line");
+  if (numbers.size() != 3 || entries.empty() || !std::in_range<std::int32_t>(numbers[0]))
+    return bad("a marker line");
   ProducerEntry& entry = entries.rbegin()->second;
   entry.last_marker = {static_cast<std::int32_t>(numbers[0]), numbers[1]};
   entry.unnumbered_ms = numbers[2];
   return {};
 }
 
-Result<> add_ended(ProducerCheckpoint& checkpoint, const std::vector<std::int64_t>& numbers, bool aborted) {
-  if (numbers.size() != 3 || numbers[1] >= numbers[2] || numbers[2] >= checkpoint.end_offset) return bad("a transaction line");
+Result<> add_ended(ProducerCheckpoint& checkpoint, const std::vector<std::int64_t>& numbers,
+                   bool aborted) {
+  if (numbers.size() != 3 || numbers[1] >= numbers[2] || numbers[2] >= checkpoint.end_offset)
+    return bad("a transaction line");
   checkpoint.ended.push_back({numbers[0], numbers[1], numbers[2], aborted});
   return {};
 }
@@ -67,25 +74,28 @@ Slice ProducerCheckpoint::encode() const {
     body += fmt::format("producer {} {} {} {}\n", id, entry.epoch, entry.last_offset,
                         entry.transaction_start.value_or(no_transaction));
     for (const RememberedBatch& batch : entry.batches()) {
-      body += fmt::format("batch {} {} {} {} {}\n", batch.first_sequence, batch.last_sequence, batch.base_offset,
-                          batch.last_offset, batch.timestamp_ms);
+      body += fmt::format("batch {} {} {} {} {}\n", batch.first_sequence, batch.last_sequence,
+                          batch.base_offset, batch.last_offset, batch.timestamp_ms);
     }
     if (entry.last_marker != replication::MarkerSource() || entry.unnumbered_ms != -1) {
-      body += fmt::format("marker {} {} {}\n", entry.last_marker.coordinator_epoch, entry.last_marker.decision_offset,
-                          entry.unnumbered_ms);
+      body += fmt::format("marker {} {} {}\n", entry.last_marker.coordinator_epoch,
+                          entry.last_marker.decision_offset, entry.unnumbered_ms);
     }
   }
 
   for (const replication::EndedTransaction& transaction : ended) {
-    body += fmt::format("{} {} {} {}\n", transaction.aborted ? "aborted" : "committed", transaction.producer_id,
-                        transaction.first_offset, transaction.marker_offset);
+    body +=
+        fmt::format("{} {} {} {}\n", transaction.aborted ? "aborted" : "committed",
+                    transaction.producer_id, transaction.first_offset, transaction.marker_offset);
   }
   return codec::seal_checkpoint(body);
 }
 
 Result<ProducerCheckpoint> ProducerCheckpoint::decode(Bytes bytes) {
   const codec::CheckpointLines lines = TRY(codec::open_checkpoint(bytes));
-  if (lines.empty() || lines[0].key != "end" || lines[0].numbers.size() != 1 || lines[0].numbers[0] < 0) return bad("no end");
+  if (lines.empty() || lines[0].key != "end" || lines[0].numbers.size() != 1 ||
+      lines[0].numbers[0] < 0)
+    return bad("no end");
 
   ProducerCheckpoint checkpoint;
   checkpoint.end_offset = lines[0].numbers[0];

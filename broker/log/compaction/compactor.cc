@@ -15,14 +15,16 @@ namespace {
 constexpr std::size_t pass_read_bytes_max = 16 << 10;
 constexpr std::size_t pass_write_bytes_max = 16 << 10;
 
-std::int64_t in_ms(Duration time) { return std::chrono::duration_cast<std::chrono::milliseconds>(time).count(); }
+std::int64_t in_ms(Duration time) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
+}
 
 }  // namespace
 
 class Compactor::Pass {
  public:
-  Pass(const Compactor& compactor, LogRewrite& rewrite, const compaction::Plan& plan, const CompactorBudget& budget,
-       CompactionProgress& progress)
+  Pass(const Compactor& compactor, LogRewrite& rewrite, const compaction::Plan& plan,
+       const CompactorBudget& budget, CompactionProgress& progress)
       : compactor_(compactor),
         log_(compactor.log_),
         rewrite_(rewrite),
@@ -50,7 +52,8 @@ class Compactor::Pass {
 
     progress_.percent = 0;
     TRY(rewrite_.begin(plan_.end));
-    TRY(read(log_.log_start(), plan_.end, [this](const protocol::BatchView& batch) { return filter_.note(batch); }));
+    TRY(read(log_.log_start(), plan_.end,
+             [this](const protocol::BatchView& batch) { return filter_.note(batch); }));
     TRY(rewrite_segments());
     TRY(rewrite_.finish(filter_.mapped_end(), filter_.last_horizon_ms()));
 
@@ -75,9 +78,11 @@ class Compactor::Pass {
   }
 
   /// Calls `visit` for each batch until `visit` returns false.
-  Result<> read(std::int64_t offset, std::int64_t end, const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
+  Result<> read(std::int64_t offset, std::int64_t end,
+                const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
     while (offset < end) {
-      const Result<ReadResult> found = log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
+      const Result<ReadResult> found =
+          log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
       TRY(rewrite_.check());
       if (offset < log_.log_start() || !log_.config().compaction)
         return Error(Errc::closed, "the log was trimmed, or its policy changed");
@@ -93,7 +98,8 @@ class Compactor::Pass {
 
       offset = found->next_offset;
       bytes_read_ += static_cast<std::int64_t>(found->bytes);
-      progress_.percent = static_cast<std::int8_t>(100 * bytes_read_ / (2 * (plan_.clean_bytes + plan_.dirty_bytes)));
+      progress_.percent = static_cast<std::int8_t>(100 * bytes_read_ /
+                                                   (2 * (plan_.clean_bytes + plan_.dirty_bytes)));
     }
     return {};
   }
@@ -104,7 +110,8 @@ class Compactor::Pass {
       if (offset >= filter_.mapped_end()) break;
       if (segment.next_offset <= offset) continue;
       if (rewrite_.draft() != nullptr && !joins_draft(segment)) TRY(install());
-      TRY(read(offset, segment.next_offset, [this](const protocol::BatchView& batch) { return apply(batch); }));
+      TRY(read(offset, segment.next_offset,
+               [this](const protocol::BatchView& batch) { return apply(batch); }));
       offset = segment.next_offset;
     }
     return rewrite_.draft() == nullptr ? Result<>() : install();
@@ -113,8 +120,10 @@ class Compactor::Pass {
   bool joins_draft(const compaction::SegmentFacts& segment) const {
     const LogConfig& config = log_.config();
     const bool expires = config.deletes && config.retention_ms >= 0;
-    const std::int64_t period_ms = expires ? std::clamp<std::int64_t>(config.retention_ms, 1, config.segment_ms) : INT64_MAX;
-    const std::int64_t bytes_max = std::min(config.segment_bytes, log_.context().disk_budget().segment_bytes_max);
+    const std::int64_t period_ms =
+        expires ? std::clamp<std::int64_t>(config.retention_ms, 1, config.segment_ms) : INT64_MAX;
+    const std::int64_t bytes_max =
+        std::min(config.segment_bytes, log_.context().disk_budget().segment_bytes_max);
     return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
   }
 
@@ -127,7 +136,8 @@ class Compactor::Pass {
   }
 
   Result<> install() {
-    return rewrite_.install(std::exchange(purged_installed_, filter_.purged_count()) != filter_.purged_count());
+    return rewrite_.install(std::exchange(purged_installed_, filter_.purged_count()) !=
+                            filter_.purged_count());
   }
 
   // Constant after construction.
@@ -157,13 +167,16 @@ compaction::SegmentFacts Compactor::facts_of(const Segment& segment) const {
 std::vector<compaction::SegmentFacts> Compactor::closed_segments() const {
   std::vector<compaction::SegmentFacts> closed;
   const std::vector<SegmentPtr>& all = log_.segments().all();
-  for (std::size_t i = 0; i + 1 < all.size() && all[i]->next_offset == all[i + 1]->base_offset; ++i) {
+  for (std::size_t i = 0; i + 1 < all.size() && all[i]->next_offset == all[i + 1]->base_offset;
+       ++i) {
     if (all[i]->next_offset > log_.log_start()) closed.push_back(facts_of(*all[i]));
   }
   return closed;
 }
 
-std::int64_t Compactor::clean_end() const { return std::max(log_.compaction().clean_end, log_.log_start()); }
+std::int64_t Compactor::clean_end() const {
+  return std::max(log_.compaction().clean_end, log_.log_start());
+}
 
 compaction::Plan Compactor::plan() const {
   if (!log_.config().compaction) return {};
@@ -188,16 +201,20 @@ void Compactor::close_overdue_segment() {
 }
 
 Result<> Compactor::run(const CompactorBudget& budget, CompactionProgress& progress) {
-  const std::size_t write_bytes = std::clamp(budget.buffer_bytes / 2, batch_header_bytes, pass_write_bytes_max);
+  const std::size_t write_bytes =
+      std::clamp(budget.buffer_bytes / 2, batch_header_bytes, pass_write_bytes_max);
   Result<> done = LogRewrite::run(log_, write_bytes, [&](LogRewrite& rewrite) {
     const compaction::Plan due = plan();
-    return due.reason == compaction::Reason::none ? Result<>() : Pass(*this, rewrite, due, budget, progress).run();
+    return due.reason == compaction::Reason::none
+               ? Result<>()
+               : Pass(*this, rewrite, due, budget, progress).run();
   });
   progress.percent = -1;
   progress.failure.reset();
   if (done || done.error() == Errc::closed || done.error() == Errc::cancelled) return done;
   progress.failure = done.error();
-  log_.context().trace.emit(trace_log_cleaning_failed, {{"log", log_.directory()}, {"why", to_string(done.error())}});
+  log_.context().trace.emit(trace_log_cleaning_failed,
+                            {{"log", log_.directory()}, {"why", to_string(done.error())}});
   return done;
 }
 

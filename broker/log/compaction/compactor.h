@@ -1,4 +1,5 @@
-// Compactor: carries out one pass of compaction over a log. The rules are pure (broker/compaction); LogRewrite changes the files.
+// Compactor: carries out one pass of compaction over a log. The rules are pure (broker/compaction);
+// LogRewrite changes the files.
 //
 // A pass reads the closed, stable segments twice, as a consumer would. The first read finds the
 // newest offset of each key, and the second copies the records to keep. New segments are installed
@@ -19,8 +20,10 @@ namespace faultline {
 /// The resources that one pass may use.
 struct CompactorBudget {
   compaction::KeyMapConfig map{};
-  std::size_t buffer_bytes = 512 << 10;  // The value of log.cleaner.io.buffer.size. Reads and writes each use at most half.
-  std::int64_t bytes_per_second = INT64_MAX;  // The value of log.cleaner.io.max.bytes.per.second. Both reads and writes count.
+  /// The value of log.cleaner.io.buffer.size. Reads and writes each use at most half.
+  std::size_t buffer_bytes = 512 << 10;
+  /// The value of log.cleaner.io.max.bytes.per.second. Both reads and writes count.
+  std::int64_t bytes_per_second = INT64_MAX;
 };
 
 /// Callbacks for information that only the owner of the log has. They must not suspend.
@@ -36,7 +39,8 @@ class Compactor {
 
   /// What a pass would do now; nothing if the log is not to be compacted. Does not suspend.
   compaction::Plan plan() const;
-  /// Closes the active segment if its records have waited for max.compaction.lag.ms. Does not suspend.
+  /// Closes the active segment if its records have waited for max.compaction.lag.ms. Does not
+  /// suspend.
   void close_overdue_segment();
   /// Runs one pass, if a pass is due. Suspends.
   /// Errors: closed (the log was cut, trimmed, closed, or is not to be compacted any more); corrupt

@@ -8,8 +8,10 @@
 namespace faultline {
 namespace {
 
-void forget_emptied_transactions(PartitionLog& log, const Segment& segment, const std::vector<std::int64_t>& abort_markers) {
-  for (const replication::EndedTransaction& ended : log.producers().transactions().ended_below(segment.next_offset)) {
+void forget_emptied_transactions(PartitionLog& log, const Segment& segment,
+                                 const std::vector<std::int64_t>& abort_markers) {
+  for (const replication::EndedTransaction& ended :
+       log.producers().transactions().ended_below(segment.next_offset)) {
     const std::int64_t marker = ended.marker_offset;
     if (marker >= segment.base_offset && !std::ranges::binary_search(abort_markers, marker))
       log.forget_aborted(ended.producer_id, marker);
@@ -25,13 +27,16 @@ Result<> LogRewrite::run(PartitionLog& log, std::size_t write_bytes, const Work&
   if (done || done.error() == Errc::cancelled) return done;
   // The disk may be full. If a file cannot be removed now, it is removed when the log is next
   // rewritten or opened.
-  static_cast<void>(LogRewrite(log, write_bytes).locked([](PartitionLog& same) { return same.remove_stray_files(); }));
+  static_cast<void>(LogRewrite(log, write_bytes).locked([](PartitionLog& same) {
+    return same.remove_stray_files();
+  }));
   return done;
 }
 
 Result<> LogRewrite::check(const PartitionLog& log, std::uint64_t times_started_over) {
   TRY(log.check_open());
-  if (log.times_started_over() != times_started_over) return Error(Errc::closed, log.directory() + " has started over");
+  if (log.times_started_over() != times_started_over)
+    return Error(Errc::closed, log.directory() + " has started over");
   return {};
 }
 
@@ -40,20 +45,22 @@ Result<> LogRewrite::check(const PartitionLog& log, std::uint64_t times_started_
 // data that it uses.
 Result<> LogRewrite::locked(std::function<Result<>(PartitionLog&)> change) {
   TRY(check());
-  return on_own_fiber(log_.tasks_, "log.rewrite",
-                      [log = &log_, times = times_started_over_, change = std::move(change)]() -> Result<> {
-                        const Mutex::Guard segments_stay = TRY(log->segments_.lock());
-                        TRY(check(*log, times));
-                        Result<> changed = change(*log);
-                        if (!changed && changed.error() == Errc::timed_out) log->fence(changed.error());
-                        return changed;
-                      });
+  return on_own_fiber(
+      log_.tasks_, "log.rewrite",
+      [log = &log_, times = times_started_over_, change = std::move(change)]() -> Result<> {
+        const Mutex::Guard segments_stay = TRY(log->segments_.lock());
+        TRY(check(*log, times));
+        Result<> changed = change(*log);
+        if (!changed && changed.error() == Errc::timed_out) log->fence(changed.error());
+        return changed;
+      });
 }
 
 Result<> LogRewrite::begin(std::int64_t end, std::int64_t dirty_from) {
   return locked([end, dirty_from, ticket = log_.ticket_up_to(end)](PartitionLog& log) -> Result<> {
     if (log.durable_end() < end) TRY(log.flush());
-    if (log.failure_of(ticket) || log.durable_end() < end) return Error(Errc::closed, log.directory() + " was cut");
+    if (log.failure_of(ticket) || log.durable_end() < end)
+      return Error(Errc::closed, log.directory() + " was cut");
     // Write a checkpoint first. Recovery must not mistake a rewritten segment for a tail that may
     // be truncated, and must not need the segment's batches to rebuild the producer state.
     TRY(log.write_checkpoint());
@@ -66,9 +73,11 @@ Result<> LogRewrite::begin(std::int64_t end, std::int64_t dirty_from) {
 
 Result<> LogRewrite::begin_draft(std::int64_t base_offset) {
   const SegmentPtr segment = log_.segments_.make_draft(base_offset);
-  const auto file = std::make_shared<std::unique_ptr<File>>();  // The pointer is shared with the fiber that opens the file.
+  // The pointer is shared with the fiber that opens the file.
+  const auto file = std::make_shared<std::unique_ptr<File>>();
   TRY(locked([file, segment](PartitionLog& log) -> Result<> {
-    *file = TRY(log.context_.disk.open(segment->path, OpenMode::create_new, log.timeout().deadline()));
+    *file =
+        TRY(log.context_.disk.open(segment->path, OpenMode::create_new, log.timeout().deadline()));
     return {};
   }));
   draft_.emplace(segment, std::move(*file), log_.timeout(), write_bytes_);
@@ -82,8 +91,10 @@ Result<> LogRewrite::add(const protocol::BatchView& batch) {
 
 Result<> LogRewrite::install(bool purges) {
   TRY(draft_->finish());
-  TRY(locked([purges, segment = draft_->segment(), abort_markers = draft_->abort_markers()](PartitionLog& log) -> Result<> {
-    if (segment->next_offset <= log.log_start()) return Error(Errc::closed, log.directory() + " was trimmed");
+  TRY(locked([purges, segment = draft_->segment(),
+              abort_markers = draft_->abort_markers()](PartitionLog& log) -> Result<> {
+    if (segment->next_offset <= log.log_start())
+      return Error(Errc::closed, log.directory() + " was trimmed");
     const std::vector<SegmentPtr> replaced = TRY(log.segments_.install(segment, log.log_start()));
     log.tail_.drop_below(segment->next_offset);
     if (purges) ++log.times_purged_;

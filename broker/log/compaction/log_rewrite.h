@@ -2,9 +2,11 @@
 // serves reads. It is used by compaction (compactor.h) and by the repair of a compacted log. A log
 // has one rewrite at a time.
 //
-//   begin()      the log is durable up to the end of the rewrite, and will not be truncated below it
+//   begin()      the log is durable up to the end of the rewrite, and will not be truncated below
+//                it
 //   add() ...    batches go to a temporary file; no lock of the log is held
-//   install()    sync, rename, sync of the directory; only then the log reads the new file and removes the old ones
+//   install()    sync, rename, sync of the directory; only then the log reads the new file and
+//                removes the old ones
 //   finish()     the checkpoint says how far the log is clean
 //
 // The old files and the new file are both valid, so a failed step or a power loss is safe at any
@@ -30,9 +32,11 @@ class LogRewrite {
   /// that it has left.
   static Result<> run(PartitionLog& log, std::size_t write_bytes, const Work& work);
 
-  /// Requires: a segment begins at `end`, which is at most the last stable offset. The log counts as dirty from `dirty_from` on.
+  /// Requires: a segment begins at `end`, which is at most the last stable offset. The log counts
+  /// as dirty from `dirty_from` on.
   Result<> begin(std::int64_t end, std::int64_t dirty_from = INT64_MAX);
-  /// Requires: the first batch of a new segment begins where an old segment does, or holds the log start.
+  /// Requires: the first batch of a new segment begins where an old segment does, or holds the log
+  /// start.
   Result<> add(const protocol::BatchView& batch);
   /// PartitionLog::times_purged() explains `purges`.
   /// Requires: batches were added up to the end of an old segment.

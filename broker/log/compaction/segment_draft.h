@@ -1,5 +1,5 @@
-// SegmentDraft: a rewritten segment while it is written to a temporary file. It joins fillers that follow each other, and builds
-// the segment's index as it goes.
+// SegmentDraft: a rewritten segment while it is written to a temporary file. It joins fillers that
+// follow each other, and builds the segment's index as it goes.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,11 @@ namespace faultline {
 class SegmentDraft {
  public:
   /// `segment` is empty, and `file` is its file. Writes about `write_bytes` at once.
-  SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskTimeout timeout, std::size_t write_bytes);
+  SegmentDraft(std::shared_ptr<Segment> segment, std::unique_ptr<File> file, DiskTimeout timeout,
+               std::size_t write_bytes);
 
-  /// Suspends now and then. Errors: malformed (the batch does not follow the one before it); as File::write_at.
+  /// Suspends now and then. Errors: malformed (the batch does not follow the one before it); as
+  /// File::write_at.
   Result<> add(const protocol::BatchView& batch);
   /// Writes the rest, and syncs the file. Suspends. Errors: as the disk.
   Result<> finish();

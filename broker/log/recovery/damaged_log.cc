@@ -24,10 +24,13 @@ Result<DamagedLog> DamagedLog::open(Disk& disk, DiskTimeout timeout, std::string
 }
 
 /// Returns the offset below which all records are known to have been durable.
-std::int64_t DamagedLog::durable_end() const { return std::max(files_.checkpoint.recovery_point, known_ ? known_->end : 0); }
+std::int64_t DamagedLog::durable_end() const {
+  return std::max(files_.checkpoint.recovery_point, known_ ? known_->end : 0);
+}
 
 std::optional<std::int64_t> DamagedLog::noted_high_watermark() const {
-  return known_ ? std::optional(std::max(files_.checkpoint.high_watermark, known_->high_watermark)) : std::nullopt;
+  return known_ ? std::optional(std::max(files_.checkpoint.high_watermark, known_->high_watermark))
+                : std::nullopt;
 }
 
 // The checksum of a batch does not cover its leader epoch.
@@ -38,10 +41,14 @@ bool DamagedLog::has_right_epoch(const BatchHeader& header, std::int32_t epoch_b
 }
 
 Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
-  const auto next = std::ranges::upper_bound(files_.segments, offset, {}, &SegmentName::base_offset);
-  const std::int64_t next_segment = next == files_.segments.end() ? no_next_segment : next->base_offset;
+  const auto next =
+      std::ranges::upper_bound(files_.segments, offset, {}, &SegmentName::base_offset);
+  const std::int64_t next_segment =
+      next == files_.segments.end() ? no_next_segment : next->base_offset;
   SegmentInspection inspection;
-  inspection.file = next == files_.segments.begin() ? LogFiles::SegmentFile{{files_.checkpoint.log_start}} : *std::prev(next);
+  inspection.file = next == files_.segments.begin()
+                        ? LogFiles::SegmentFile{{files_.checkpoint.log_start}}
+                        : *std::prev(next);
   inspection.end = inspection.file.base_offset;
 
   const std::unique_ptr<ZeroFillingFile> file =
@@ -51,7 +58,8 @@ Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
     walker.seek(inspection.end_position);
     const Result<std::optional<BatchHeader>> header = walker.next(BatchWalker::Depth::checksums);
     if (!header && header.error() != Errc::corrupt) return header.error();
-    if (header && *header && (*header)->base_offset == inspection.end && has_right_epoch(**header, inspection.last_epoch)) {
+    if (header && *header && (*header)->base_offset == inspection.end &&
+        has_right_epoch(**header, inspection.last_epoch)) {
       inspection.end = (*header)->next_offset();
       inspection.end_position = walker.position();
       inspection.last_epoch = (*header)->leader_epoch;
@@ -60,14 +68,18 @@ Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
 
     // As in recovery, anything else is the end of the log, or an interrupted write.
     const bool has_bytes = inspection.end_position < inspection.file.bytes;
-    const bool is_damage = std::max(inspection.end, files_.checkpoint.log_start) < durable_end() ||
-                           file->filled_end() > inspection.end_position ||
-                           (has_bytes && TRY(was_written_whole(*file, timeout_, inspection.end_position, inspection.file.bytes)));
+    const bool is_damage =
+        std::max(inspection.end, files_.checkpoint.log_start) < durable_end() ||
+        file->filled_end() > inspection.end_position ||
+        (has_bytes &&
+         TRY(was_written_whole(*file, timeout_, inspection.end_position, inspection.file.bytes)));
     if (!is_damage) break;
 
-    const bool falls = header && *header && (*header)->base_offset == inspection.end && (*header)->leader_epoch < inspection.last_epoch;
+    const bool falls = header && *header && (*header)->base_offset == inspection.end &&
+                       (*header)->leader_epoch < inspection.last_epoch;
     if (falls && !files_.epochs.epoch_at(inspection.end - 1)) inspection.epoch_falls = true;
-    const LogGap& gap = inspection.gaps.emplace_back(TRY(gap_after(inspection, *file, next_segment)));
+    const LogGap& gap =
+        inspection.gaps.emplace_back(TRY(gap_after(inspection, *file, next_segment)));
     inspection.end = gap.end;
     inspection.end_position += gap.bytes;
   }
@@ -77,10 +89,14 @@ Result<SegmentInspection> DamagedLog::inspect(std::int64_t offset) const {
 }
 
 /// Returns the gap that begins at the current end of the scan.
-Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& file, std::int64_t next_segment) const {
-  LogGap gap{.begin = inspection.end, .position = inspection.end_position, .epoch_before = std::max(inspection.last_epoch, 0)};
+Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& file,
+                                     std::int64_t next_segment) const {
+  LogGap gap{.begin = inspection.end,
+             .position = inspection.end_position,
+             .epoch_before = std::max(inspection.last_epoch, 0)};
   const auto header_at = [&](std::uint64_t position) -> Result<std::optional<BatchHeader>> {
-    const Result<BatchHeader> header = read_batch_header(TRY(file.read_at(position, batch_header_bytes, timeout_.deadline())));
+    const Result<BatchHeader> header =
+        read_batch_header(TRY(file.read_at(position, batch_header_bytes, timeout_.deadline())));
     return header ? std::optional(*header) : std::nullopt;
   };
   const std::optional<BatchHeader> bad = TRY(header_at(gap.position));
@@ -89,9 +105,12 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
   // of the segment.
   const auto may_follow = [&](const FoundBatch& found) -> Result<bool> {
     const BatchHeader& header = found.header;
-    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max) return false;
-    if (header.next_offset() > next_segment || !has_right_epoch(header, inspection.last_epoch)) return false;
-    if (bad && gap.position + bad->bytes == found.position && gap.begin + bad->last_offset_delta + 1 == header.base_offset)
+    if (header.base_offset < gap.begin || header.base_offset - gap.begin > segment_offsets_max)
+      return false;
+    if (header.next_offset() > next_segment || !has_right_epoch(header, inspection.last_epoch))
+      return false;
+    if (bad && gap.position + bad->bytes == found.position &&
+        gap.begin + bad->last_offset_delta + 1 == header.base_offset)
       return true;
     if (const std::optional<BatchHeader> next = TRY(header_at(found.position + header.bytes)))
       if (next->base_offset == header.next_offset()) return true;
@@ -101,7 +120,8 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
     // nothing else could confirm its offset.
     return header.next_offset() == durable_end() || (!bad && header.next_offset() > durable_end());
   };
-  const std::optional<FoundBatch> later = TRY(find_later_batch(file, timeout_, gap.position, inspection.file.bytes, may_follow));
+  const std::optional<FoundBatch> later =
+      TRY(find_later_batch(file, timeout_, gap.position, inspection.file.bytes, may_follow));
   gap.bytes = (later ? later->position : inspection.file.bytes) - gap.position;
   gap.end = later ? later->header.base_offset : next_segment;
   if (later) gap.epoch_after = later->header.leader_epoch;
@@ -117,12 +137,15 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
 }
 
 Result<DurableExtent> DamagedLog::extent_of_files() const {
-  const DamagedLog all_durable(disk_, timeout_, directory_, DurableExtent{.end = INT64_MAX}, files_);
+  const DamagedLog all_durable(disk_, timeout_, directory_, DurableExtent{.end = INT64_MAX},
+                               files_);
   const std::int64_t start = files_.checkpoint.log_start;
   std::int64_t end = start;
-  for (auto segment = files_.segments.rbegin(); segment != files_.segments.rend() && end == start; ++segment) {
+  for (auto segment = files_.segments.rbegin(); segment != files_.segments.rend() && end == start;
+       ++segment) {
     const SegmentInspection inspection = TRY(all_durable.inspect(segment->base_offset));
-    const bool ends_in_gap = !inspection.gaps.empty() && inspection.gaps.back().end == inspection.end;
+    const bool ends_in_gap =
+        !inspection.gaps.empty() && inspection.gaps.back().end == inspection.end;
     const std::int64_t good_end = ends_in_gap ? inspection.gaps.back().begin : inspection.end;
     if (good_end > segment->base_offset) end = std::max(start, good_end);
   }
@@ -134,7 +157,9 @@ Result<DurableExtent> DamagedLog::former_extent() const {
   const std::int64_t start = files_.checkpoint.log_start;
   const std::int64_t end = std::max({last.end, durable_end(), start});
   const std::int32_t seen = std::max(last.last_epoch, known_ ? known_->leader_epoch : -1);
-  return DurableExtent{.log_start = start, .end = end, .leader_epoch = files_.epochs.last_written(start, end).value_or(seen)};
+  return DurableExtent{.log_start = start,
+                       .end = end,
+                       .leader_epoch = files_.epochs.last_written(start, end).value_or(seen)};
 }
 
 }  // namespace faultline

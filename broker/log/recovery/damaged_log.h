@@ -1,8 +1,10 @@
 // DamagedLog works on the files of a log that cannot be opened because it is damaged. It finds the
 // gaps in a segment, and rewrites the segment with replacement batches in the gaps.
 //
-//   inspect()    reads a segment with all checksums. A gap reaches from a bad batch to the next good one
-//   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over the old one
+//   inspect()    reads a segment with all checksums. A gap reaches from a bad batch to the next
+//                good one
+//   rewrite()   copies the good batches to a new file, fills the gaps, and renames the file over
+//               the old one
 //   cut()       ends the log at a gap
 //
 // The gaps are filled with the same batches from another replica, or with empty batches if an
@@ -30,14 +32,16 @@ struct LogGap {
   std::uint64_t bytes = 0;
   std::int32_t epoch_before = 0;  // The epoch of the batch before the gap.
   std::int32_t epoch_after = -1;  // The epoch of the batch after the gap, or -1 if it is unknown.
-  bool ends_log = false;  // True if no valid batch follows. The log may then have extended past `end`.
+  /// True if no valid batch follows. The log may then have extended past `end`.
+  bool ends_log = false;
 };
 
 struct SegmentInspection {
   LogFiles::SegmentFile file;
   std::vector<LogGap> gaps;
   std::int64_t end = 0;  // The offset after the last batch or gap.
-  std::uint64_t end_position = 0;  // The bytes from this position on are torn, or do not belong to the segment.
+  /// The bytes from this position on are torn, or do not belong to the segment.
+  std::uint64_t end_position = 0;
   std::int32_t last_epoch = -1;  // The epoch of the last valid batch.
   /// The epoch decreases between two good batches, and nothing shows which batch is right.
   bool epoch_falls = false;
@@ -54,7 +58,8 @@ class DamagedLog {
                                  const std::optional<DurableExtent>& known);
 
   const LogFiles& files() const { return files_; }
-  /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later records may be committed too.
+  /// The highest watermark that this replica has noted; nothing if its newest note is lost. Later
+  /// records may be committed too.
   std::optional<std::int64_t> noted_high_watermark() const;
   /// Scans the segment that holds `offset`, or that should hold it.
   Result<SegmentInspection> inspect(std::int64_t offset) const;
@@ -75,8 +80,9 @@ class DamagedLog {
   /// Returns empty batches that fill the gap from `offset` on, with one batch for each leader
   /// epoch.
   Slice fillers(const LogGap& gap, std::int64_t offset) const;
-  /// `compacted`: the log may have removed records, which must not come back. So a gap in its middle is only filled with as many
-  /// bytes as it had. Errors: as `source`; not_found (the batches have another length).
+  /// `compacted`: the log may have removed records, which must not come back. So a gap in its
+  /// middle is only filled with as many bytes as it had. Errors: as `source`; not_found (the
+  /// batches have another length).
   Result<> rewrite(const SegmentInspection& inspection, const Source& source, bool compacted) const;
 
   /// Returns whether the log can be truncated at the segment's first gap and keep the earlier
@@ -84,7 +90,8 @@ class DamagedLog {
   bool can_cut(const SegmentInspection& inspection) const;
   /// Returns the first offset in the gaps that `source` does not have, or the start of the first
   /// gap if `source` has every offset. Requires: can_cut().
-  Result<std::int64_t> first_lacking(const SegmentInspection& inspection, const Source& source) const;
+  Result<std::int64_t> first_lacking(const SegmentInspection& inspection,
+                                     const Source& source) const;
   /// Ends the log at `end`, which lies in a gap, and fills what is missing before it.
   /// Requires: can_cut(); the DurableExtent was withdrawn. Errors: as rewrite().
   Result<> cut(SegmentInspection inspection, std::int64_t end, const Source& source) const;
@@ -98,12 +105,18 @@ class DamagedLog {
  private:
   class Draft;
 
-  DamagedLog(Disk& disk, DiskTimeout timeout, std::string directory, const std::optional<DurableExtent>& known, LogFiles files)
-      : disk_(disk), timeout_(timeout), directory_(std::move(directory)), known_(known), files_(std::move(files)) {}
+  DamagedLog(Disk& disk, DiskTimeout timeout, std::string directory,
+             const std::optional<DurableExtent>& known, LogFiles files)
+      : disk_(disk),
+        timeout_(timeout),
+        directory_(std::move(directory)),
+        known_(known),
+        files_(std::move(files)) {}
 
   std::int64_t durable_end() const;
   std::optional<std::int32_t> epoch_in(const LogGap& gap, std::int64_t offset) const;
-  Result<LogGap> gap_after(const SegmentInspection& inspection, File& file, std::int64_t next_segment) const;
+  Result<LogGap> gap_after(const SegmentInspection& inspection, File& file,
+                           std::int64_t next_segment) const;
   bool has_right_epoch(const BatchHeader& header, std::int32_t epoch_before) const;
   Result<> fill(Draft& draft, const LogGap& gap, const Source& source) const;
   std::string path_of(std::string_view name) const { return directory_ + "/" + std::string(name); }

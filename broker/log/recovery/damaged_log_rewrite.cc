@@ -27,7 +27,8 @@ bool reaches_epoch(Slice batches, std::int32_t epoch, std::int64_t offset) {
 /// The new file of a segment. It accepts only batches with consecutive offsets.
 class DamagedLog::Draft {
  public:
-  Draft(File& file, DiskTimeout timeout, std::int64_t base_offset) : file_(file), timeout_(timeout), end_(base_offset) {}
+  Draft(File& file, DiskTimeout timeout, std::int64_t base_offset)
+      : file_(file), timeout_(timeout), end_(base_offset) {}
 
   std::int64_t end() const { return end_; }
   std::uint64_t bytes() const { return written_bytes_ + pending_bytes_; }
@@ -38,7 +39,8 @@ class DamagedLog::Draft {
     constexpr std::size_t write_bytes = 256 << 10;
     for (Slice rest = batches; !rest.empty();) {
       const BatchHeader header = TRY(read_batch_header(rest));
-      if (header.base_offset != end_) return Error(Errc::corrupt, "the segment has changed since it was scanned");
+      if (header.base_offset != end_)
+        return Error(Errc::corrupt, "the segment has changed since it was scanned");
       end_ = header.next_offset();
       rest = rest.from(header.bytes);
     }
@@ -78,7 +80,8 @@ std::optional<std::int32_t> DamagedLog::epoch_in(const LogGap& gap, std::int64_t
   return gap.epoch_before == gap.epoch_after ? std::optional(gap.epoch_before) : std::nullopt;
 }
 
-Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, const Slice& batches) const {
+Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset,
+                                    const Slice& batches) const {
   // Without the epoch file, a gap's epochs may be unknown. But if two logs each have a batch of the
   // same epoch, the logs are equal up to the earlier of these batches. So the other replica's
   // batches are correct up to its first batch of the epoch that follows the gap.
@@ -87,19 +90,24 @@ Result<Slice> DamagedLog::originals(const LogGap& gap, std::int64_t offset, cons
   for (std::int64_t next = offset; next < gap.end;) {
     const Result<BatchHeader> header = read_batch_header(batches.from(bytes));
     if (!header || header->bytes > batches.size() - bytes || header->thinned) break;
-    const bool holds_start =
-        next == files_.checkpoint.log_start && header->base_offset >= gap.begin && header->base_offset < next;
-    const bool fits = (header->base_offset == next || holds_start) && header->next_offset() > next &&
+    const bool holds_start = next == files_.checkpoint.log_start &&
+                             header->base_offset >= gap.begin && header->base_offset < next;
+    const bool fits = (header->base_offset == next || holds_start) &&
+                      header->next_offset() > next &&
                       (header->next_offset() <= gap.end || gap.ends_log);
 
     const std::optional<std::int32_t> epoch = epoch_in(gap, header->last_offset());
-    if (!fits || (epoch ? *epoch != header->leader_epoch : !leads_to_next_epoch || header->leader_epoch > gap.epoch_after)) break;
+    if (!fits || (epoch ? *epoch != header->leader_epoch
+                        : !leads_to_next_epoch || header->leader_epoch > gap.epoch_after))
+      break;
     if (!batch_checksum_matches(batches.part(bytes, header->bytes))) break;
     bytes += header->bytes;
     next = header->next_offset();
   }
 
-  if (bytes == 0) return Error(Errc::not_found, "the other replica does not have the batch that was written here");
+  if (bytes == 0)
+    return Error(Errc::not_found,
+                 "the other replica does not have the batch that was written here");
   return batches.part(0, bytes);
 }
 
@@ -110,7 +118,9 @@ Slice DamagedLog::fillers(const LogGap& gap, std::int64_t offset) const {
     for (const EpochStart& entry : files_.epochs.entries()) {
       if (entry.start_offset > offset) end = std::min(end, entry.start_offset);
     }
-    batches.push_back(compaction::filler(offset, end, epoch_in(gap, offset).value_or(gap.epoch_before), false).bytes());
+    batches.push_back(
+        compaction::filler(offset, end, epoch_in(gap, offset).value_or(gap.epoch_before), false)
+            .bytes());
     offset = end;
   }
   return concatenate(batches);
@@ -132,12 +142,15 @@ Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source)
   return {};
 }
 
-Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& source, bool compacted) const {
+Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& source,
+                             bool compacted) const {
   const std::string path = path_of(inspection.file.text());
   const std::string draft_path = path + std::string(draft_suffix);
   const auto write_draft = [&]() -> Result<> {
-    const std::unique_ptr<ZeroFillingFile> old = TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));
-    const std::unique_ptr<File> file = TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
+    const std::unique_ptr<ZeroFillingFile> old =
+        TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));
+    const std::unique_ptr<File> file =
+        TRY(disk_.open(draft_path, OpenMode::create, timeout_.deadline()));
     TRY(file->truncate(0, timeout_.deadline()));
     Draft draft(*file, timeout_, inspection.file.base_offset);
 
@@ -146,8 +159,10 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
       TRY(draft.copy(*old, position, gap.position));
       const std::uint64_t before = draft.bytes();
       TRY(fill(draft, gap, source));
-      const bool may_differ = !compacted || gap.ends_log || gap.end <= std::max(gap.begin, files_.checkpoint.log_start);
-      if (!may_differ && draft.bytes() - before != gap.bytes) return Error(Errc::not_found, "the batches here were compacted");
+      const bool may_differ =
+          !compacted || gap.ends_log || gap.end <= std::max(gap.begin, files_.checkpoint.log_start);
+      if (!may_differ && draft.bytes() - before != gap.bytes)
+        return Error(Errc::not_found, "the batches here were compacted");
       position = gap.position + gap.bytes;
     }
     TRY(draft.copy(*old, position, inspection.end_position));
@@ -157,11 +172,13 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
   };
 
   if (Result<> written = write_draft(); !written) {
-    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));  // If this removal fails, the draft is removed when the log is next opened.
+    // If this removal fails, the draft is removed when the log is next opened.
+    static_cast<void>(disk_.remove(draft_path, timeout_.deadline()));
     return written;
   }
 
-  const bool drops_end = inspection.end_position < inspection.file.bytes || (!inspection.gaps.empty() && inspection.gaps.back().ends_log);
+  const bool drops_end = inspection.end_position < inspection.file.bytes ||
+                         (!inspection.gaps.empty() && inspection.gaps.back().ends_log);
   if (drops_end) TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   TRY(disk_.rename(draft_path, path, timeout_.deadline()));
   return disk_.sync_dir(directory_, timeout_.deadline());
@@ -170,15 +187,19 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
 // A compacted log cannot be truncated, because compaction may have removed records that later
 // records had superseded. A log also must not end with a wrong leader epoch.
 bool DamagedLog::can_cut(const SegmentInspection& inspection) const {
-  return files_.checkpoint_state == LogFiles::Checkpoint::read && !inspection.gaps.empty() && !inspection.epoch_falls &&
-         inspection.gaps.front().begin >= std::max(files_.checkpoint.log_start, files_.compaction.reach);
+  return files_.checkpoint_state == LogFiles::Checkpoint::read && !inspection.gaps.empty() &&
+         !inspection.epoch_falls &&
+         inspection.gaps.front().begin >=
+             std::max(files_.checkpoint.log_start, files_.compaction.reach);
 }
 
-Result<std::int64_t> DamagedLog::first_lacking(const SegmentInspection& inspection, const Source& source) const {
+Result<std::int64_t> DamagedLog::first_lacking(const SegmentInspection& inspection,
+                                               const Source& source) const {
   for (const LogGap& gap : inspection.gaps) {
     for (std::int64_t offset = gap.begin; offset < gap.end;) {
       const Result<Slice> batches = source(gap, offset);
-      if (!batches) return batches.error() == Errc::not_found ? Result<std::int64_t>(offset) : batches.error();
+      if (!batches)
+        return batches.error() == Errc::not_found ? Result<std::int64_t>(offset) : batches.error();
       for (Slice rest = *batches; !rest.empty();) {
         const BatchHeader header = TRY(read_batch_header(rest));
         offset = header.next_offset();
@@ -190,7 +211,8 @@ Result<std::int64_t> DamagedLog::first_lacking(const SegmentInspection& inspecti
 }
 
 // The checkpoint is lowered first, so that it never claims more records than the log has.
-Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end, const Source& source) const {
+Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end,
+                         const Source& source) const {
   TRY(leave_note(disk_, directory_, torn_file, timeout_.deadline()));
   LogCheckpoint lowered = files_.checkpoint;
   lowered.recovery_point = std::min(lowered.recovery_point, end);
@@ -198,9 +220,11 @@ Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end, const S
   lowered.clean = false;
   TRY(replace_file(disk_, path_of(checkpoint_file), lowered.encode(), timeout_.deadline()));
 
-  // Recovery does not verify the headers that the producer file covers, so that file must not cover more than the log.
+  // Recovery does not verify the headers that the producer file covers, so that file must not cover
+  // more than the log.
   const std::optional<Slice> saved = TRY(read_log_file(disk_, timeout_, path_of(producer_file)));
-  if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice())); producers && producers->end_offset > end) {
+  if (const auto producers = ProducerCheckpoint::decode(saved.value_or(Slice()));
+      producers && producers->end_offset > end) {
     TRY(disk_.remove(path_of(producer_file), timeout_.deadline()));
   }
 
@@ -211,8 +235,8 @@ Result<> DamagedLog::cut(SegmentInspection inspection, std::int64_t end, const S
   last.ends_log = false;
   inspection.end_position = last.position;
 
-  for (auto later = files_.segments.rbegin(); later != files_.segments.rend() && later->base_offset > inspection.file.base_offset;
-       ++later)
+  for (auto later = files_.segments.rbegin();
+       later != files_.segments.rend() && later->base_offset > inspection.file.base_offset; ++later)
     TRY(disk_.remove(path_of(later->text()), timeout_.deadline()));
   return rewrite(inspection, source, false);
 }
@@ -232,7 +256,8 @@ Result<> DamagedLog::note_salvage() const {
 }
 
 Result<> DamagedLog::replace_checkpoint() const {
-  return replace_file(disk_, path_of(checkpoint_file), files_.checkpoint.encode(), timeout_.deadline());
+  return replace_file(disk_, path_of(checkpoint_file), files_.checkpoint.encode(),
+                      timeout_.deadline());
 }
 
 }  // namespace faultline

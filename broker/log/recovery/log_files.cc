@@ -8,16 +8,20 @@
 namespace faultline {
 namespace {
 
-Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& directory, LogFiles& files) {
+Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& directory,
+                       LogFiles& files) {
   std::vector<SegmentName> names;
   for (const std::string& name : files.names) {
-    if (const std::optional<SegmentName> segment = SegmentName::parse(name)) names.push_back(*segment);
+    if (const std::optional<SegmentName> segment = SegmentName::parse(name))
+      names.push_back(*segment);
     if (name.ends_with(".tmp") || name.ends_with(deleted_suffix)) files.leftovers.push_back(name);
   }
-  for (const SegmentName& replaced : take_replaced(names)) files.leftovers.push_back(replaced.text());
+  for (const SegmentName& replaced : take_replaced(names))
+    files.leftovers.push_back(replaced.text());
 
   for (const SegmentName& name : names) {
-    const std::unique_ptr<File> file = TRY(disk.open(directory + "/" + name.text(), OpenMode::read, timeout.deadline()));
+    const std::unique_ptr<File> file =
+        TRY(disk.open(directory + "/" + name.text(), OpenMode::read, timeout.deadline()));
     const std::uint64_t bytes = TRY(file->size());
     files.compaction.reach = std::max(files.compaction.reach, name.next_offset);
     // An empty segment in the middle is either a leftover or has lost its content. The offsets of
@@ -31,12 +35,14 @@ Result<> find_segments(Disk& disk, DiskTimeout timeout, const std::string& direc
   return {};
 }
 
-Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& directory, const std::optional<DurableExtent>& known,
-                         LogFiles& files) {
+Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& directory,
+                         const std::optional<DurableExtent>& known, LogFiles& files) {
   if (files.has(checkpoint_file)) {
-    const std::optional<Slice> bytes = TRY(read_log_file(disk, timeout, directory + "/" + std::string(checkpoint_file)));
+    const std::optional<Slice> bytes =
+        TRY(read_log_file(disk, timeout, directory + "/" + std::string(checkpoint_file)));
     const Result<LogCheckpoint> checkpoint = LogCheckpoint::decode(bytes.value_or(Slice()));
-    files.checkpoint_state = checkpoint ? LogFiles::Checkpoint::read : LogFiles::Checkpoint::damaged;
+    files.checkpoint_state =
+        checkpoint ? LogFiles::Checkpoint::read : LogFiles::Checkpoint::damaged;
     if (checkpoint) files.checkpoint = *checkpoint;
     if (checkpoint) return {};
   }
@@ -55,22 +61,28 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
 // removal.
 void drop_segments_below_start(LogFiles& files) {
   std::size_t dead = 0;
-  while (dead + 1 < files.segments.size() && files.segments[dead + 1].base_offset <= files.checkpoint.log_start)
+  while (dead + 1 < files.segments.size() &&
+         files.segments[dead + 1].base_offset <= files.checkpoint.log_start)
     files.leftovers.push_back(files.segments[dead++].text());
   files.segments_below_start = static_cast<std::uint32_t>(dead);
-  files.segments.erase(files.segments.begin(), files.segments.begin() + static_cast<std::ptrdiff_t>(dead));
+  files.segments.erase(files.segments.begin(),
+                       files.segments.begin() + static_cast<std::ptrdiff_t>(dead));
 }
 
 }  // namespace
 
-Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout, const std::string& path) {
-  const Result<Slice> bytes = read_with_retries(disk, timeout.clock, path, checkpoint_bytes_max, timeout.duration);
+Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout,
+                                           const std::string& path) {
+  const Result<Slice> bytes =
+      read_with_retries(disk, timeout.clock, path, checkpoint_bytes_max, timeout.duration);
   if (bytes) return std::optional(*bytes);
   if (content_is_lost(bytes.error())) return std::optional<Slice>();
   return bytes.error();
 }
 
-bool LogFiles::has(std::string_view name) const { return std::ranges::find(names, name) != names.end(); }
+bool LogFiles::has(std::string_view name) const {
+  return std::ranges::find(names, name) != names.end();
+}
 
 Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::string& directory,
                                 const std::optional<DurableExtent>& known) {
@@ -82,8 +94,10 @@ Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::stri
     if (!files.has(name)) return Slice();
     return TRY(read_log_file(disk, timeout, directory + "/" + std::string(name))).value_or(Slice());
   };
-  if (Result<EpochCache> epochs = decode_epochs(TRY(content_of(epoch_file)))) files.epochs = std::move(*epochs);
-  if (const auto compaction = CompactionCheckpoint::decode(TRY(content_of(compaction_file)))) files.compaction = *compaction;
+  if (Result<EpochCache> epochs = decode_epochs(TRY(content_of(epoch_file))))
+    files.epochs = std::move(*epochs);
+  if (const auto compaction = CompactionCheckpoint::decode(TRY(content_of(compaction_file))))
+    files.compaction = *compaction;
   TRY(find_segments(disk, timeout, directory, files));
   TRY(read_checkpoint(disk, timeout, directory, known, files));
   drop_segments_below_start(files);

@@ -1,5 +1,5 @@
-// LogFiles: what the directory of a log says before any batch is read. Recovery starts from it (recovery.h), and so does the
-// repair of a log that recovery has refused (damaged_log.h).
+// LogFiles: what the directory of a log says before any batch is read. Recovery starts from it
+// (recovery.h), and so does the repair of a log that recovery has refused (damaged_log.h).
 #pragma once
 
 #include <cstdint>
@@ -43,7 +43,8 @@ struct LogFiles {
     damaged,
   };
 
-  /// Changes nothing on the disk. Suspends. Errors: not_found (no such directory); else as the disk.
+  /// Changes nothing on the disk. Suspends. Errors: not_found (no such directory); else as the
+  /// disk.
   static Result<LogFiles> read(Disk& disk, DiskTimeout timeout, const std::string& directory,
                                const std::optional<DurableExtent>& known);
 
@@ -54,15 +55,21 @@ struct LogFiles {
   /// If the file is missing or damaged, this checkpoint describes a log that starts with its first
   /// segment.
   LogCheckpoint checkpoint;
-  EpochCache epochs;  // The cache is empty if the epoch file is missing or damaged. The batches still contain their epochs.
+  /// The cache is empty if the epoch file is missing or damaged. The batches still contain their
+  /// epochs.
+  EpochCache epochs;
   std::vector<SegmentFile> segments;  // The segments that make up the log, sorted by offset.
-  std::vector<std::string> leftovers;  // The names of temporary, deleted, replaced and empty files, and of segments below the log start.
+  /// The names of temporary, deleted, replaced and empty files, and of segments below the log
+  /// start.
+  std::vector<std::string> leftovers;
   std::uint32_t segments_below_start = 0;
-  CompactionCheckpoint compaction;  // If the compaction checkpoint is damaged, the segment names show how far the log was rewritten.
+  /// If the compaction checkpoint is damaged, the segment names show how far the log was rewritten.
+  CompactionCheckpoint compaction;
 };
 
 /// Returns the content of one of a log's small files, or nullopt if the file is missing or
 /// unreadable. Suspends, and passes on other disk errors.
-Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout, const std::string& path);
+Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout,
+                                           const std::string& path);
 
 }  // namespace faultline

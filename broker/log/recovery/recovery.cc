@@ -13,7 +13,8 @@ namespace {
 
 class Recovery {
  public:
-  Recovery(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config, RecoveryReport& report,
+  Recovery(const LogContext& context, std::string_view directory, LogOpen mode,
+           const LogConfig& config, RecoveryReport& report,
            const std::optional<DurableExtent>& known)
       : context_(context),
         directory_(directory),
@@ -53,7 +54,9 @@ class Recovery {
     const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
     return std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
   }
-  std::string path_of(std::string_view name) const { return fmt::format("{}/{}", directory_, name); }
+  std::string path_of(std::string_view name) const {
+    return fmt::format("{}/{}", directory_, name);
+  }
 
   // Constant after construction.
   const LogContext context_;
@@ -67,11 +70,12 @@ class Recovery {
   LogFiles files_;
   RecoveredLog log_;
   bool producers_lost_ = false;  // Whether the producer file is damaged.
-  ProducerStates producers_;  // The producer state, rebuilt from the batches alone.
-  ProducerStates producers_since_save_;  // The producer state, rebuilt from the producer file and the batches after its end offset.
-  std::int64_t end_ = 0;  // The end offset of the valid prefix found so far.
+  ProducerStates producers_;     // The producer state, rebuilt from the batches alone.
+  // The producer state, rebuilt from the producer file and the batches after its end offset.
+  ProducerStates producers_since_save_;
+  std::int64_t end_ = 0;               // The end offset of the valid prefix found so far.
   std::uint64_t tail_file_bytes_ = 0;  // The size of the file that holds the last valid batch.
-  std::size_t segments_written_ = 0;  // The number of scanned segments above the recovery point.
+  std::size_t segments_written_ = 0;   // The number of scanned segments above the recovery point.
 };
 
 Error Recovery::corrupt(std::string detail) {
@@ -114,7 +118,8 @@ Result<> Recovery::read_files() {
 
 // A damaged producer file is removed, because the producer state can be rebuilt from the batches.
 Result<> Recovery::read_producers() {
-  const std::optional<Slice> bytes = TRY(read_log_file(context_.disk, timeout_, path_of(producer_file)));
+  const std::optional<Slice> bytes =
+      TRY(read_log_file(context_.disk, timeout_, path_of(producer_file)));
   Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
   producers_lost_ = !producers;
   if (producers) log_.saved_producers = std::move(*producers);
@@ -125,7 +130,8 @@ Result<> Recovery::read_producers() {
 void Recovery::note_producer(const BatchHeader& header) {
   if (!header.has_producer()) return;
   producers_.appended(header.producer(), {});
-  if (header.next_offset() > log_.saved_producers.end_offset) producers_since_save_.appended(header.producer(), {});
+  if (header.next_offset() > log_.saved_producers.end_offset)
+    producers_since_save_.appended(header.producer(), {});
   producers_.settle(end_);
   producers_since_save_.settle(end_);
   producers_.transactions().watermark_reached(log_.checkpoint.high_watermark);
@@ -134,21 +140,25 @@ void Recovery::note_producer(const BatchHeader& header) {
 
 Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected) const {
   if (header.base_offset != expected) {
-    return Error(Errc::corrupt, fmt::format("offset {} where {} was expected", header.base_offset, expected));
+    return Error(Errc::corrupt,
+                 fmt::format("offset {} where {} was expected", header.base_offset, expected));
   }
   if (header.damaged_marker && header.next_offset() > log_.saved_producers.end_offset) {
-    return Error(Errc::corrupt, fmt::format("the marker at offset {} is damaged", header.base_offset));
+    return Error(Errc::corrupt,
+                 fmt::format("the marker at offset {} is damaged", header.base_offset));
   }
   const std::optional<std::int32_t> latest = log_.epochs.latest();
   const std::optional<std::int32_t> saved = files_.epochs.epoch_at(expected);
   const bool goes_back = header.leader_epoch < latest.value_or(0);
   const bool is_ruled_out = !saved && known_ && known_->rules_out(header);
   if (goes_back || is_ruled_out) {
-    return Error(Errc::corrupt, fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
+    return Error(Errc::corrupt,
+                 fmt::format("leader epoch {} at offset {}", header.leader_epoch, expected));
   }
   if (saved.has_value() && *saved != header.leader_epoch) {
     return Error(Errc::corrupt,
-                 fmt::format("leader epoch {} at offset {}, where the epoch file has {}", header.leader_epoch, expected, *saved));
+                 fmt::format("leader epoch {} at offset {}, where the epoch file has {}",
+                             header.leader_epoch, expected, *saved));
   }
   return {};
 }
@@ -167,14 +177,17 @@ Duration Recovery::age_of(const BatchHeader& first) const {
 Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) const {
   const std::uint64_t position = walker.position();
   const std::optional<BatchHeader> header = TRY(walker.next(BatchWalker::Depth::headers));
-  if (!header || !header->has_producer() || header->next_offset() <= log_.saved_producers.end_offset) return header;
+  if (!header || !header->has_producer() ||
+      header->next_offset() <= log_.saved_producers.end_offset)
+    return header;
   walker.seek(position);
   return walker.next(BatchWalker::Depth::checksums);
 }
 
 // Scans one segment, and returns whether the log continues after it. `must_end_at` is the recovery
 // point, limited to this segment.
-Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at) {
+Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes,
+                                    std::int64_t must_end_at) {
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
   BatchWalker walker(*file, timeout_, 0, file_bytes);
   tail_file_bytes_ = file_bytes;
@@ -182,13 +195,16 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   for (;;) {
     const bool durable = end_ < must_end_at;
     const std::uint64_t position = walker.position();
-    const Result<std::optional<BatchHeader>> next = durable ? next_durable(walker) : walker.next(BatchWalker::Depth::checksums);
+    const Result<std::optional<BatchHeader>> next =
+        durable ? next_durable(walker) : walker.next(BatchWalker::Depth::checksums);
     if (!next && !(next.error() == Errc::corrupt)) return read_failure(next.error());
 
     Result<> sound = next.has_value() ? Result<>() : Result<>(next.error());
     if (next.has_value() && next->has_value()) sound = check_batch(**next, end_);
-    const bool crosses = next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
-    if (crosses && !promises()) {  // The log starts inside this batch, and the checkpoint never claimed that the batch is durable.
+    const bool crosses =
+        next.has_value() && next->has_value() && durable && (*next)->next_offset() > must_end_at;
+    // The log starts inside this batch, and the checkpoint never claimed that the batch is durable.
+    if (crosses && !promises()) {
       must_end_at = end_;
       walker.seek(position);
       continue;
@@ -224,7 +240,8 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes, 
   }
 }
 
-Result<bool> Recovery::is_damage(File& file, std::uint64_t position, std::uint64_t file_bytes) const {
+Result<bool> Recovery::is_damage(File& file, std::uint64_t position,
+                                 std::uint64_t file_bytes) const {
   if (lacks_durable()) return true;
   if (bug(bugs::damage_taken_for_torn)) return false;
   return was_written_whole(file, timeout_, position, file_bytes);
@@ -243,7 +260,8 @@ Result<> Recovery::check_appendable() {
 // The damage marker must be durable before the repair. The broker may crash again before the
 // cluster learns of the damage, and the repaired log would then look intact.
 Result<> Recovery::note_damage() {
-  if (!report_.damaged) TRY(leave_note(context_.disk, directory_, damage_file, timeout_.deadline()));
+  if (!report_.damaged)
+    TRY(leave_note(context_.disk, directory_, damage_file, timeout_.deadline()));
   report_.damaged = true;
   return {};
 }
@@ -276,7 +294,8 @@ Result<> Recovery::walk_all() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
   end_ = files_.segments.empty() ? checkpoint.log_start : files_.segments.front().base_offset;
   if (!files_.segments.empty() && files_.segments.front().base_offset > checkpoint.log_start) {
-    // Below the recovery point nothing may be missing. Above it, the first file can be a leftover of an undone truncation.
+    // Below the recovery point nothing may be missing. Above it, the first file can be a leftover
+    // of an undone truncation.
     end_ = checkpoint.log_start;
     if (lacks_durable()) return corrupt("the first segment is missing");
   }
@@ -300,7 +319,8 @@ Result<> Recovery::walk_all() {
     log_.segments.push_back(std::move(segment));
   }
 
-  if (lacks_durable()) return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
+  if (lacks_durable())
+    return corrupt(fmt::format("the log ends at {}, and has had more on its disk", end_));
   TRY(check_appendable());
   TRY(cut(index));
   if (end_ < log_.compaction.reach) TRY(drop_half_dropped());
@@ -310,7 +330,9 @@ Result<> Recovery::walk_all() {
 // The crash happened while the log was being reset. The remaining segments may lack records that
 // were superseded by records in segments that are now deleted.
 Result<> Recovery::drop_half_dropped() {
-  if (promises()) return corrupt(fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
+  if (promises())
+    return corrupt(
+        fmt::format("the log ends at {}, and was compacted up to {}", end_, log_.compaction.reach));
   if (end_ > log_.checkpoint.log_start) TRY(note_damage());
   files_.leftovers.emplace_back(compaction_file);
   files_.leftovers.emplace_back(producer_file);
@@ -352,8 +374,10 @@ Result<> Recovery::cut(std::size_t first_removed) {
 }
 
 Result<> Recovery::make_durable() {
-  // A process may have been killed between the rename of a rewritten segment and the sync of its name.
-  if (log_.compaction.reach != 0 && !files_.leftovers.empty()) TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
+  // A process may have been killed between the rename of a rewritten segment and the sync of its
+  // name.
+  if (log_.compaction.reach != 0 && !files_.leftovers.empty())
+    TRY(context_.disk.sync_dir(directory_, timeout_.deadline()));
   for (const std::string& name : files_.leftovers) {
     // Ignore not_found, because a pending operation of a killed process may have removed the file
     // in the meantime.
@@ -361,13 +385,17 @@ Result<> Recovery::make_durable() {
     if (!removed && !(removed.error() == Errc::not_found)) return removed.error();
   }
 
-  // An empty last segment may have been created after the close, by a process that was killed before it wrote anything.
+  // An empty last segment may have been created after the close, by a process that was killed
+  // before it wrote anything.
   const bool may_be_new = !log_.segments.empty() && log_.segments.back()->written_bytes == 0;
-  const bool untouched = report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
+  const bool untouched =
+      report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
   for (const auto& segment : log_.segments) {
-    const bool above_recovery_point = segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
+    const bool above_recovery_point =
+        segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
     bool needs_sync = !untouched && above_recovery_point;
-    if (bug(bugs::kafka_10101)) needs_sync = false;  // Known bug: batches that could be read count as synced.
+    // Known bug: batches that could be read count as synced.
+    if (bug(bugs::kafka_10101)) needs_sync = false;
     if (needs_sync) {
       const std::shared_ptr<File> file = TRY(segment->writable_file(context_.disk, timeout_));
       TRY(file->sync(timeout_.deadline()));
@@ -388,7 +416,8 @@ Result<RecoveredLog> Recovery::run() {
   // The checkpoint is written before the first segment. So a directory without a checkpoint either
   // holds no log or has lost files.
   const bool is_new = files_.checkpoint_state == LogFiles::Checkpoint::missing;
-  if (files_.checkpoint_state == LogFiles::Checkpoint::damaged) return corrupt("the checkpoint is damaged");
+  if (files_.checkpoint_state == LogFiles::Checkpoint::damaged)
+    return corrupt("the checkpoint is damaged");
   if (is_new && !files_.segments.empty()) return corrupt("segments without a checkpoint");
   if (is_new && mode_ == LogOpen::existing) return corrupt("no checkpoint");
   TRY(walk_all());
@@ -429,8 +458,9 @@ Result<RecoveredLog> Recovery::run() {
   if (bug(bugs::aborts_forgotten)) log_.ended_transactions.clear();
   // A segment that compaction has reached does not grow again. The next segment has no file until
   // its first write.
-  const bool all_closed =
-      !log_.segments.empty() && log_.segments.back()->base_offset < log_.compaction.reach && end_ == log_.compaction.reach;
+  const bool all_closed = !log_.segments.empty() &&
+                          log_.segments.back()->base_offset < log_.compaction.reach &&
+                          end_ == log_.compaction.reach;
   if (all_closed) log_.segments.back()->seal();
   if (all_closed || log_.segments.empty()) log_.segments.push_back(make_segment(end_));
   return std::move(log_);
@@ -449,8 +479,9 @@ std::string_view to_string(RecoveryReport::Verdict verdict) {
   return "?";
 }
 
-Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
-                                 RecoveryReport& report, const std::optional<DurableExtent>& known) {
+Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory,
+                                 LogOpen mode, const LogConfig& config, RecoveryReport& report,
+                                 const std::optional<DurableExtent>& known) {
   report = RecoveryReport();
   return Recovery(context, directory, mode, config, report, known).run();
 }

@@ -1,12 +1,15 @@
-// Recovery: turns the files that a crash has left in a partition's directory into a log that can be served.
+// Recovery: turns the files that a crash has left in a partition's directory into a log that can be
+// served.
 //
 // The directory may contain (runtime/disk.h): a torn or zero-filled range anywhere above the last
 // sync, a file longer or shorter than its data, batches of an undone truncation after newer
 // batches, names that came back or never became durable, and temporary files. It must contain
 // everything below the recovery point of the checkpoint, and below the end of the DurableExtent. So
 //
-//   below the recovery point   headers are walked. (The checksums of these batches are checked whenever they are read.)
-//   from there on              every checksum is verified, offsets must go on without a gap and epochs must not fall.
+//   below the recovery point   headers are walked. (The checksums of these batches are checked
+//                              whenever they are read.)
+//   from there on              every checksum is verified, offsets must go on without a gap and
+//                              epochs must not fall.
 //
 // The first batch that fails is *damaged* if it must be there, if all of it was written, or if the
 // disk cannot read it. Then the log is refused and stays as it is, since cutting would drop
@@ -15,9 +18,9 @@
 // replica does not lead until the other replicas have been asked (docs/broker/fault-model.md;
 // Alagappan et al., FAST 2018, section 3.3).
 //
-// Batches that are kept above the recovery point are written once more in place and synced: after a failed sync the page cache
-// can show bytes that the disk does not have and that a later sync does not write (the fsync trap). The log is not served before
-// that.
+// Batches that are kept above the recovery point are written once more in place and synced: after a
+// failed sync the page cache can show bytes that the disk does not have and that a later sync does
+// not write (the fsync trap). The log is not served before that.
 #pragma once
 
 #include <cstdint>
@@ -41,11 +44,11 @@ namespace faultline {
 /// The findings of recovery. If recovery fails, the report holds what was found until then.
 struct RecoveryReport {
   enum class Verdict : std::uint8_t {
-    created,  // The log did not exist.
-    clean,  // The log was closed cleanly, so nothing had to be checked.
+    created,    // The log did not exist.
+    clean,      // The log was closed cleanly, so nothing had to be checked.
     recovered,  // The log was not closed cleanly, but all data found is intact.
     torn_tail,  // Recovery truncated an interrupted write above the recovery point.
-    corrupt,  // The log is damaged and was not opened.
+    corrupt,    // The log is damaged and was not opened.
   };
 
   Verdict verdict = Verdict::corrupt;
@@ -54,17 +57,18 @@ struct RecoveryReport {
   std::int64_t log_end = 0;
   std::uint64_t checked_bytes = 0;  // The number of bytes whose checksums were verified.
   std::uint64_t cut_bytes = 0;
-  std::uint32_t segments_removed = 0;  // The number of segments removed after the truncation point or below the log start.
+  /// The number of segments removed after the truncation point or below the log start.
+  std::uint32_t segments_removed = 0;
   // Each of the next three flags means that the log may lack acknowledged records. Each is recorded
   // on the disk before any repair. `damaged` means that a sync failed, the log end is below the
   // recorded high watermark, or records were acknowledged before their sync.
-  bool damaged =
-      false;
-  bool torn = false;  // Whether this recovery or an earlier recovery truncated a torn tail.
+  bool damaged = false;
+  bool torn = false;      // Whether this recovery or an earlier recovery truncated a torn tail.
   bool salvaged = false;  // Whether an operator has discarded damaged batches.
   // These fields describe a log that recovery has refused.
   std::int64_t damaged_segment = 0;  // The base offset of the damaged or missing segment.
-  bool unreadable = false;  // Whether the disk failed to read the segment. The failure may be temporary.
+  /// Whether the disk failed to read the segment. The failure may be temporary.
+  bool unreadable = false;
   std::string detail;  // A description of the problem and its location.
 };
 
@@ -72,9 +76,10 @@ std::string_view to_string(RecoveryReport::Verdict verdict);
 
 /// The state with which a PartitionLog starts.
 struct RecoveredLog {
-  std::vector<std::shared_ptr<Segment>> segments;  // There is at least one segment, and all segments are durable.
+  /// There is at least one segment, and all segments are durable.
+  std::vector<std::shared_ptr<Segment>> segments;
   EpochCache epochs;
-  LogCheckpoint checkpoint;  // The checkpoint as it is stored on the disk.
+  LogCheckpoint checkpoint;     // The checkpoint as it is stored on the disk.
   bool has_checkpoint = false;  // Whether the disk has a readable checkpoint.
   CompactionCheckpoint compaction;
   std::vector<EpochStart> saved_epochs;  // The epochs as they are stored on the disk.
@@ -93,7 +98,8 @@ enum class LogOpen : std::uint8_t {
 /// Suspends for many reads and some writes.
 /// Errors: corrupt (the log has damage that truncation must not hide, and nothing was changed),
 /// not_found (the directory does not exist), and disk errors.
-Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory, LogOpen mode, const LogConfig& config,
-                                 RecoveryReport& report, const std::optional<DurableExtent>& known = std::nullopt);
+Result<RecoveredLog> recover_log(const LogContext& context, std::string_view directory,
+                                 LogOpen mode, const LogConfig& config, RecoveryReport& report,
+                                 const std::optional<DurableExtent>& known = std::nullopt);
 
 }  // namespace faultline

@@ -1,4 +1,5 @@
-// Repair: damaged batches are written again, in place, from another replica's copy (repair_location.h).
+// Repair: damaged batches are written again, in place, from another replica's copy
+// (repair_location.h).
 #include <algorithm>
 
 #include "broker/log/own_fiber.h"
@@ -20,9 +21,11 @@ Result<bool> PartitionLog::repair(const Slice& batches) {
   });
 }
 
-// Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where they are.
+// Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where
+// they are.
 Result<bool> PartitionLog::repair_locked(const Slice& batches) {
-  const RepairLocation position = TRY(repair_location(batches, segments_, epochs_, written_end_, directory_));
+  const RepairLocation position =
+      TRY(repair_location(batches, segments_, epochs_, written_end_, directory_));
   Segment& segment = *position.segment;
   const std::shared_ptr<File> readable = TRY(segment.file(context_.disk, timeout()));
   // Read first, because a partial write to an unreadable sector would fail and fence the log.
@@ -30,7 +33,8 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
-  const Result<> written = file->write_at(position.position, std::span<const Slice>(&batches, 1), timeout().deadline());
+  const Result<> written =
+      file->write_at(position.position, std::span<const Slice>(&batches, 1), timeout().deadline());
   if (!written) {
     // A write that failed for lack of space has no later effect. After other failures the write may
     // still take effect later, when other batches may be at that position.
@@ -42,12 +46,15 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
     sync_failed(synced.error());  // The failed sync also covered new batches in this file.
     return synced.error();
   }
-  context_.trace.emit(trace_log_repaired, {{"log", directory_}, {"offset", position.begin}, {"bytes", batches.size()}});
+  context_.trace.emit(trace_log_repaired,
+                      {{"log", directory_}, {"offset", position.begin}, {"bytes", batches.size()}});
   // Reads may have met the damage again meanwhile.
-  segment.suspects.erase(segment.suspects.lower_bound(position.begin), segment.suspects.lower_bound(position.end));
+  segment.suspects.erase(segment.suspects.lower_bound(position.begin),
+                         segment.suspects.lower_bound(position.end));
   // If the damage existed when the log was opened, the index was built from damaged batches. The
   // index stays unchanged if the segment has further damage.
-  if (misleads_index(old, batches)) static_cast<void>(segment.index_again(context_.disk, timeout()));
+  if (misleads_index(old, batches))
+    static_cast<void>(segment.index_again(context_.disk, timeout()));
   segments_.close_file(position.segment);
   return true;
 }
@@ -57,13 +64,16 @@ Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes)
   if (offset >= durable_end_) return offset;
   const SegmentPtr segment = segments_.holding(offset);
   const std::int64_t following = segment->run_of(offset).next_offset;
-  const Result<ReadResult> found = read(offset, {.upper_bound = durable_end_, .max_bytes = bytes, .from_disk = true});
+  const Result<ReadResult> found =
+      read(offset, {.upper_bound = durable_end_, .max_bytes = bytes, .from_disk = true});
   segments_.close_file(segment);
   if (found.has_value()) return found->next_offset;
   // These errors mean that data is corrupt, a sector is unreadable, or retention has just removed
   // the segment. Later batches may still be intact.
   const Error& why = found.error();
-  if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found || why == Errc::invalid_argument) return following;
+  if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found ||
+      why == Errc::invalid_argument)
+    return following;
   return why;
 }
 

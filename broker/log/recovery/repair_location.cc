@@ -7,21 +7,25 @@
 
 namespace faultline {
 
-Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
-                                 std::int64_t written_end, const std::string& directory) {
+Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments,
+                                       const EpochCache& epochs, std::int64_t written_end,
+                                       const std::string& directory) {
   const auto refused = [&](std::string_view why) {
     return Error(Errc::invalid_argument, fmt::format("{} is not repaired: {}", directory, why));
   };
   const Result<BatchHeader> first = read_batch_header(batches);
   if (!first) return refused("no batch");
   const std::int64_t begin = first->base_offset;
-  if (begin < segments.first()->base_offset || begin >= written_end) return refused("the log does not hold these offsets");
+  if (begin < segments.first()->base_offset || begin >= written_end)
+    return refused("the log does not hold these offsets");
   const SegmentPtr segment = segments.holding(begin);
   if (begin >= segment->next_offset) return refused("the log does not hold these offsets");
   // A segment that was never rewritten can still have compacted batches that it copied from the
   // leader. A damaged record count also makes a batch look compacted.
-  const bool same_length = segment->run_of(begin).base_offset == begin && segment->run_of(begin).bytes == batches.size();
-  if (segment->generation != 0 || (segment->thinned && !same_length)) return refused("the segment is compacted");
+  const bool same_length =
+      segment->run_of(begin).base_offset == begin && segment->run_of(begin).bytes == batches.size();
+  if (segment->generation != 0 || (segment->thinned && !same_length))
+    return refused("the segment is compacted");
   const Segment::Run run = segment->run_of(begin);
 
   std::int64_t end = begin;
@@ -30,7 +34,8 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
     if (!header || header->bytes > batches.size() - at) return refused("a batch is cut off");
     if (header->thinned) return refused("the other replica has compacted these batches");
     if (header->base_offset != end) return refused("offsets do not follow each other");
-    if (epochs.epoch_at(header->last_offset()) != header->leader_epoch) return refused("a batch of another leader epoch");
+    if (epochs.epoch_at(header->last_offset()) != header->leader_epoch)
+      return refused("a batch of another leader epoch");
     if (!batch_checksum_matches(batches.part(at, header->bytes))) return refused("wrong checksum");
     end = header->next_offset();
     at += header->bytes;
@@ -40,7 +45,8 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
   const bool fits = from_begin && to_end ? batches.size() == run.bytes : batches.size() < run.bytes;
   if (end > run.next_offset || !fits) return refused("the batches here have another length");
   if (!from_begin && !to_end) return refused("it is not known where these batches begin");
-  return RepairLocation{segment, begin, end, from_begin ? run.position : run.position + run.bytes - batches.size()};
+  return RepairLocation{segment, begin, end,
+                        from_begin ? run.position : run.position + run.bytes - batches.size()};
 }
 
 bool misleads_index(const Slice& old, const Slice& batches) {

@@ -11,7 +11,8 @@
 // bytes differ only where the old bytes are damaged. If a power cut or a failed write leaves a
 // mixture of both, the file is no worse than before.
 //
-// None of this holds for batches that compaction has changed. They are refused, and repaired by broker/replica/repair/recopy.h.
+// None of this holds for batches that compaction has changed. They are refused, and repaired by
+// broker/replica/repair/recopy.h.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +30,14 @@ struct RepairLocation {
   std::uint64_t position = 0;  // The file position of the first batch.
 };
 
-/// Errors: invalid_argument: these are not the batches that were written there, or it is not known where they begin.
-Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments, const EpochCache& epochs,
-                                 std::int64_t written_end, const std::string& directory);
+/// Errors: invalid_argument: these are not the batches that were written there, or it is not known
+/// where they begin.
+Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& segments,
+                                       const EpochCache& epochs, std::int64_t written_end,
+                                       const std::string& directory);
 
-/// Whether the segment's index may have wrong timestamps, as it was made from `old` and not from `batches`.
+/// Whether the segment's index may have wrong timestamps, as it was made from `old` and not from
+/// `batches`.
 bool misleads_index(const Slice& old, const Slice& batches);
 
 }  // namespace faultline

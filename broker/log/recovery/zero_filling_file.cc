@@ -4,7 +4,8 @@
 
 namespace faultline {
 
-Result<std::unique_ptr<ZeroFillingFile>> ZeroFillingFile::open(Disk& disk, const std::string& path, Time deadline) {
+Result<std::unique_ptr<ZeroFillingFile>> ZeroFillingFile::open(Disk& disk, const std::string& path,
+                                                               Time deadline) {
   auto opened = std::make_unique<ZeroFillingFile>();
   Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::read, deadline);
   if (!file && file.error() == Errc::not_found) return opened;
@@ -21,7 +22,8 @@ Result<Slice> ZeroFillingFile::read_at(std::uint64_t offset, std::size_t count, 
   Buffer bytes(static_cast<std::size_t>(std::min<std::uint64_t>(count, bytes_ - offset)));
   std::fill_n(bytes.data(), bytes.size(), 0);
   for (std::size_t at = 0; at < bytes.size();) {
-    const std::size_t wanted = std::min<std::size_t>(page_bytes - (offset + at) % page_bytes, bytes.size() - at);
+    const std::size_t wanted =
+        std::min<std::size_t>(page_bytes - (offset + at) % page_bytes, bytes.size() - at);
     const Result<Slice> page = file_->read_at(offset + at, wanted, deadline);
     if (!page && page.error() != Errc::io_error) return page.error();
     if (page) std::ranges::copy(page->bytes(), bytes.data() + at);

@@ -1,5 +1,5 @@
-// ZeroFillingFile: a file for reading only, in which the pages that the disk cannot read are zeros. Checksums then show which
-// batches these pages belong to.
+// ZeroFillingFile: a file for reading only, in which the pages that the disk cannot read are zeros.
+// Checksums then show which batches these pages belong to.
 #pragma once
 
 #include <memory>
@@ -12,10 +12,13 @@ namespace faultline {
 class ZeroFillingFile final : public File {
  public:
   /// A file that is not there is empty. Suspends. Errors: as Disk::open.
-  static Result<std::unique_ptr<ZeroFillingFile>> open(Disk& disk, const std::string& path, Time deadline);
+  static Result<std::unique_ptr<ZeroFillingFile>> open(Disk& disk, const std::string& path,
+                                                       Time deadline);
 
   Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override;
-  Result<> write_at(std::uint64_t, std::span<const Slice>, Time) override { return Error(Errc::read_only); }
+  Result<> write_at(std::uint64_t, std::span<const Slice>, Time) override {
+    return Error(Errc::read_only);
+  }
   Result<> sync(Time) override { return Error(Errc::read_only); }
   Result<> truncate(std::uint64_t, Time) override { return Error(Errc::read_only); }
   Result<std::uint64_t> size() override { return bytes_; }

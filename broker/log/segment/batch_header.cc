@@ -48,21 +48,25 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   header.control = (attributes & control_bit) != 0;
   const std::int64_t count = load_be<std::int32_t>(at + at_count);
   header.empty = count == 0;
-  header.thinned = count - 1 != header.last_offset_delta || (attributes & protocol::delete_horizon_bit) != 0;
+  header.thinned =
+      count - 1 != header.last_offset_delta || (attributes & protocol::delete_horizon_bit) != 0;
   header.purged = (attributes & protocol::purged_bit) != 0;
 
   if (at[at_magic] != magic) return Error(Errc::corrupt, "no batch of magic 2");
-  if (length < static_cast<std::int32_t>(batch_header_bytes - batch_prefix_bytes)) return Error(Errc::corrupt, "batch length");
+  if (length < static_cast<std::int32_t>(batch_header_bytes - batch_prefix_bytes))
+    return Error(Errc::corrupt, "batch length");
   if (header.base_offset < 0) return Error(Errc::corrupt, "negative base offset");
   if (header.last_offset_delta < 0) return Error(Errc::corrupt, "negative last offset delta");
-  if (header.base_offset > std::numeric_limits<std::int64_t>::max() - header.last_offset_delta - 1) {
+  if (header.base_offset >
+      std::numeric_limits<std::int64_t>::max() - header.last_offset_delta - 1) {
     return Error(Errc::corrupt, "offsets overflow");
   }
 
   header.bytes = batch_prefix_bytes + static_cast<std::size_t>(length);
   if (header.is_marker() && header.bytes <= bytes.size()) {
     header.damaged_marker = !batch_checksum_matches(bytes.first(header.bytes));
-    header.marker = protocol::read_marker_record(bytes.first(header.bytes).subspan(batch_header_bytes));
+    header.marker =
+        protocol::read_marker_record(bytes.first(header.bytes).subspan(batch_header_bytes));
   }
   return header;
 }
@@ -73,7 +77,10 @@ replication::ProducerBatch BatchHeader::producer() const {
   batch.producer_id = producer_id;
   batch.epoch = producer_epoch;
   batch.first_sequence = base_sequence;
-  batch.last_sequence = base_sequence < 0 ? -1 : sequence_after(base_sequence, static_cast<std::uint32_t>(last_offset_delta));
+  batch.last_sequence =
+      base_sequence < 0
+          ? -1
+          : sequence_after(base_sequence, static_cast<std::uint32_t>(last_offset_delta));
   batch.base_offset = base_offset;
   batch.last_offset = last_offset();
   batch.timestamp_ms = max_timestamp;
@@ -91,6 +98,8 @@ bool batch_checksum_matches(Bytes batch) {
   return crc32c(batch.subspan(at_attributes)) == load_be<std::uint32_t>(batch.data() + at_checksum);
 }
 
-Result<BatchHeader> read_batch_header(const protocol::BatchView& batch) { return read_batch_header(batch.bytes().bytes()); }
+Result<BatchHeader> read_batch_header(const protocol::BatchView& batch) {
+  return read_batch_header(batch.bytes().bytes());
+}
 
 }  // namespace faultline

@@ -1,8 +1,9 @@
-// The 61 bytes in front of every record batch (magic 2), as far as a log must understand them: where the batch lies in the
-// sequence of offsets, how long it is, which leader wrote it, its newest timestamp, its producer and its checksum. The checksum
-// covers everything from the attributes to the end, so that base offset and leader epoch can be stamped by the leader without
-// touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is what lets the log walk over a
-// segment without reading it all.
+// The 61 bytes in front of every record batch (magic 2), as far as a log must understand them:
+// where the batch lies in the sequence of offsets, how long it is, which leader wrote it, its
+// newest timestamp, its producer and its checksum. The checksum covers everything from the
+// attributes to the end, so that base offset and leader epoch can be stamped by the leader without
+// touching it. protocol::BatchView wants a whole batch; here the header alone is enough, which is
+// what lets the log walk over a segment without reading it all.
 //
 // Reference: Kafka documentation, "Record Batch"; docs/internals/formats/segment.md.
 #pragma once
@@ -28,15 +29,18 @@ struct BatchHeader {
   std::int32_t leader_epoch = 0;
   std::int32_t last_offset_delta = 0;
   std::int64_t max_timestamp = 0;  // The unit is milliseconds since 1970. -1 means no timestamp.
-  std::int64_t producer_id = -1;  // -1 means that the batch has no producer id.
+  std::int64_t producer_id = -1;   // -1 means that the batch has no producer id.
   std::int32_t base_sequence = -1;
   std::int16_t producer_epoch = -1;
   bool transactional = false;
   bool control = false;
   bool empty = false;  // Whether the batch has no records.
-  bool thinned = false;  // Whether compaction has changed the batch. If so, other replicas may have different bytes.
-  bool purged = false;          // BatchView::is_purged()
-  bool damaged_marker = false;  // Whether the batch is a marker with a wrong checksum. The outcome of its transaction is then unknown.
+  /// Whether compaction has changed the batch. If so, other replicas may have different bytes.
+  bool thinned = false;
+  bool purged = false;  // BatchView::is_purged()
+  /// Whether the batch is a marker with a wrong checksum. The outcome of its transaction is then
+  /// unknown.
+  bool damaged_marker = false;
   std::optional<protocol::MarkerRecord> marker{};
 
   std::int64_t last_offset() const { return base_offset + last_offset_delta; }
@@ -53,7 +57,8 @@ struct BatchHeader {
 /// Errors: truncated (less than a header); corrupt (no batch of magic 2 starts here).
 Result<BatchHeader> read_batch_header(Bytes bytes);
 
-/// Whether the checksum of the whole batch is right. Requires: read_batch_header(batch) succeeded and gave batch.size().
+/// Whether the checksum of the whole batch is right. Requires: read_batch_header(batch) succeeded
+/// and gave batch.size().
 bool batch_checksum_matches(Bytes batch);
 
 /// Reads the header of a complete batch in memory. Errors: corrupt.

@@ -1,8 +1,9 @@
 // BatchWalker reads a file batch by batch. It either reads only the headers or verifies every
 // checksum.
 //
-// It reads many small batches with one call, and skips the bodies of large ones if only headers are wanted. The file may be
-// damaged: a batch has to fit between the walker's position and the given end.
+// It reads many small batches with one call, and skips the bodies of large ones if only headers are
+// wanted. The file may be damaged: a batch has to fit between the walker's position and the given
+// end.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after they were renamed, or
-// at once if the disk is full.
+// DeletedFiles: removes the files of segments that the log has given up, file.delete.delay.ms after
+// they were renamed, or at once if the disk is full.
 //
 // Removing a large file can block for a long time, so a separate fiber does it and nothing waits
 // for that fiber. When the log closes, the remaining files stay, and the next opening removes them.

@@ -12,8 +12,8 @@
 
 namespace faultline {
 
-LogSegments::LogSegments(const LogContext& context, const std::string& directory, const LogConfig& config,
-                         std::vector<SegmentPtr> segments)
+LogSegments::LogSegments(const LogContext& context, const std::string& directory,
+                         const LogConfig& config, std::vector<SegmentPtr> segments)
     : context_(context), directory_(directory), config_(config), segments_(std::move(segments)) {
   ENSURE(!segments_.empty());
   for (const SegmentPtr& segment : segments_) {
@@ -24,15 +24,16 @@ LogSegments::LogSegments(const LogContext& context, const std::string& directory
 
 SegmentPtr LogSegments::make(std::int64_t base_offset) const {
   const auto interval = static_cast<std::uint64_t>(config_.index_interval_bytes);
-  SegmentPtr segment = std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
+  SegmentPtr segment =
+      std::make_shared<Segment>(directory_, base_offset, interval, context_.clock.now());
   segment->count_in(context_.commons);
   return segment;
 }
 
 SegmentPtr LogSegments::holding(std::int64_t offset) const {
-  const auto after =
-      std::upper_bound(segments_.begin(), segments_.end(), offset,
-                       [](std::int64_t wanted, const SegmentPtr& segment) { return wanted < segment->base_offset; });
+  const auto after = std::upper_bound(
+      segments_.begin(), segments_.end(), offset,
+      [](std::int64_t wanted, const SegmentPtr& segment) { return wanted < segment->base_offset; });
   ENSURE(after != segments_.begin());
   return *std::prev(after);
 }
@@ -50,7 +51,8 @@ std::uint64_t LogSegments::bytes_between(std::int64_t offset, std::int64_t end) 
     return entry == nullptr ? 0 : entry->position;
   };
   std::uint64_t bytes = 0;
-  for (auto segment = segments_.rbegin(); segment != segments_.rend() && (*segment)->next_offset > offset; ++segment) {
+  for (auto segment = segments_.rbegin();
+       segment != segments_.rend() && (*segment)->next_offset > offset; ++segment) {
     bytes += position(**segment, end) - position(**segment, offset);
   }
   return std::max<std::uint64_t>(bytes, 1);
@@ -62,22 +64,27 @@ bool LogSegments::must_roll(const BatchHeader& header) const {
   const Segment& active = *segments_.back();
   if (active.assigned_bytes == 0) return false;
   // Offsets inside a segment are 32-bit in Kafka's index files.
-  if (header.last_offset() - active.base_offset > std::numeric_limits<std::int32_t>::max()) return true;
+  if (header.last_offset() - active.base_offset > std::numeric_limits<std::int32_t>::max())
+    return true;
   // Tiny segments must not use up the broker's descriptors and memory.
   constexpr std::uint64_t small_segment_bytes = 64 << 20;
   const LogCommons* commons = context_.commons;
-  const bool too_many = commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
+  const bool too_many =
+      commons != nullptr && (commons->segments.full() || commons->closing_segments.full());
   if (too_many && active.assigned_bytes < small_segment_bytes) return false;
-  const std::int64_t bytes_max = std::min(config_.segment_bytes, context_.disk_budget().segment_bytes_max);
+  const std::int64_t bytes_max =
+      std::min(config_.segment_bytes, context_.disk_budget().segment_bytes_max);
   if (active.assigned_bytes + header.bytes > static_cast<std::uint64_t>(bytes_max)) return true;
-  if (context_.clock.now() - active.first_append >= std::chrono::milliseconds(config_.segment_ms)) return true;
+  if (context_.clock.now() - active.first_append >= std::chrono::milliseconds(config_.segment_ms))
+    return true;
   return context_.buggify.fires("log.tiny_segment");
 }
 
 void LogSegments::roll(std::int64_t base_offset) {
   Segment& previous = *segments_.back();
   previous.begin_closing();
-  if (previous.synced_bytes == previous.assigned_bytes) previous.seal();  // If the segment is not fully synced yet, sync() seals it later.
+  // If the segment is not fully synced yet, sync() seals it later.
+  if (previous.synced_bytes == previous.assigned_bytes) previous.seal();
   segments_.push_back(make(base_offset));
   context_.trace.emit(trace_log_rolled, {{"log", directory_}, {"base_offset", base_offset}});
 }
@@ -87,10 +94,12 @@ void LogSegments::begin_at(std::int64_t base_offset) { segments_ = {make(base_of
 // --- files ---
 
 Result<> LogSegments::write(Segment& segment, std::span<const Slice> batches) {
-  if (segment.written_bytes == 0 && !segment.is_open()) TRY(segment.create(context_.disk, timeout()));
+  if (segment.written_bytes == 0 && !segment.is_open())
+    TRY(segment.create(context_.disk, timeout()));
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   TRY(file->write_at(segment.written_bytes, batches, timeout().deadline()));
-  return config_.group_commit() ? Result<>() : file->check_in_place();  // With group commit, sync() does this check. Either way it happens before the acknowledgement.
+  // With group commit, sync() does this check. Either way it happens before the acknowledgement.
+  return config_.group_commit() ? Result<>() : file->check_in_place();
 }
 
 std::vector<SegmentPtr> LogSegments::unsynced() const {
@@ -125,10 +134,12 @@ Result<> LogSegments::sync(Segment& segment) {
 // Syncs the older segments too. The active segment is always synced here, and unsynced() then stops
 // at it and would miss an older segment that still needs a sync.
 Result<> LogSegments::sync_all() {
-  const std::vector<SegmentPtr> segments = segments_;  // The list is copied, because retention may remove segments while this fiber waits.
+  // The list is copied, because retention may remove segments while this fiber waits.
+  const std::vector<SegmentPtr> segments = segments_;
   for (const SegmentPtr& segment : segments) {
     const bool last = segment == segments.back();
-    if (last ? segment->has_file() : segment->synced_bytes != segment->written_bytes) TRY(sync(*segment));
+    if (last ? segment->has_file() : segment->synced_bytes != segment->written_bytes)
+      TRY(sync(*segment));
   }
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
@@ -162,7 +173,8 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
   while (segments_.size() > 1 && segments_[1]->base_offset <= log_start) {
     const SegmentPtr segment = segments_.front();
     const std::string renamed_path = segment->path + std::string(deleted_suffix);
-    const Result<> renamed = context_.disk.rename(segment->path, renamed_path, timeout().deadline());
+    const Result<> renamed =
+        context_.disk.rename(segment->path, renamed_path, timeout().deadline());
     // not_found means that an earlier attempt renamed the file but still reported a failure.
     if (!renamed && !(renamed.error() == Errc::not_found)) return renamed.error();
     segments_.erase(segments_.begin());
@@ -174,7 +186,8 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
 }
 
 void LogSegments::close_file(const SegmentPtr& segment) {
-  const bool may_change = segment == segments_.back() || segment->synced_bytes != segment->assigned_bytes;
+  const bool may_change =
+      segment == segments_.back() || segment->synced_bytes != segment->assigned_bytes;
   if (!may_change) segment->seal();
 }
 
@@ -185,7 +198,8 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
     std::set<std::int64_t>& suspects = segment->suspects;
     while (!suspects.empty()) {
       const std::int64_t offset = *suspects.begin();
-      if (offset >= segment->next_offset) {  // The offset is the start of the next segment, or has been truncated away.
+      // The offset is the start of the next segment, or has been truncated away.
+      if (offset >= segment->next_offset) {
         suspects.clear();
         break;
       }
@@ -202,26 +216,31 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
     const std::optional<std::int64_t> failed = std::exchange(segment->read_failed_at, std::nullopt);
     const std::int64_t begin = std::max(failed.value_or(segment->next_offset), log_start);
     if (begin < segment->next_offset)
-      return LogDamage{.begin = begin, .met_at = begin, .end = segment->next_offset, .unreadable = true};
+      return LogDamage{
+          .begin = begin, .met_at = begin, .end = segment->next_offset, .unreadable = true};
   }
   return std::nullopt;
 }
 
 bool LogSegments::has_damage() const {
-  return std::ranges::any_of(segments_,
-                             [](const SegmentPtr& segment) { return !segment->suspects.empty() || segment->read_failed_at; });
+  return std::ranges::any_of(segments_, [](const SegmentPtr& segment) {
+    return !segment->suspects.empty() || segment->read_failed_at;
+  });
 }
 
-std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start, std::int64_t durable_end,
+std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start,
+                                                         std::int64_t durable_end,
                                                          std::int64_t written_end) const {
   std::int64_t written = std::max(segments_.front()->base_offset, log_start);
   for (std::size_t i = 0; i < segments_.size(); ++i) {
     const Segment& segment = *segments_[i];
-    if (segment.synced_bytes > segment.written_bytes || segment.written_bytes > segment.assigned_bytes) {
-      return fmt::format("{}: {} bytes synced, {} written, {} assigned", segment.path, segment.synced_bytes,
-                         segment.written_bytes, segment.assigned_bytes);
+    if (segment.synced_bytes > segment.written_bytes ||
+        segment.written_bytes > segment.assigned_bytes) {
+      return fmt::format("{}: {} bytes synced, {} written, {} assigned", segment.path,
+                         segment.synced_bytes, segment.written_bytes, segment.assigned_bytes);
     }
-    if (!segment.knows_its_bytes()) return segment.path + ": batches are looked up past its end, or out of order";
+    if (!segment.knows_its_bytes())
+      return segment.path + ": batches are looked up past its end, or out of order";
 
     const bool whole = segment.written_bytes == segment.assigned_bytes;
     if (i + 1 < segments_.size() && whole && segment.next_offset != segments_[i + 1]->base_offset) {
@@ -233,11 +252,13 @@ std::optional<std::string> LogSegments::check_invariants(std::int64_t log_start,
     written = segment.next_offset;
     const bool synced = segment.synced_bytes == segment.written_bytes && segment.name_durable;
     if (segment.next_offset <= durable_end && !synced) {
-      return fmt::format("{} counts as durable to its end {}, and was never synced", segment.path, segment.next_offset);
+      return fmt::format("{} counts as durable to its end {}, and was never synced", segment.path,
+                         segment.next_offset);
     }
   }
 
-  if (written != written_end) return fmt::format("the segments end at {}, the log says {}", written, written_end);
+  if (written != written_end)
+    return fmt::format("the segments end at {}, the log says {}", written, written_end);
   return std::nullopt;
 }
 

@@ -31,10 +31,10 @@ using SegmentPtr = std::shared_ptr<Segment>;  // Reads in progress share ownersh
 /// A range of the log in which a read has found no bytes, or bytes that differ from what was
 /// written.
 struct LogDamage {
-  std::int64_t begin = 0;  // The start of the range, which is a batch boundary or the log start.
+  std::int64_t begin = 0;   // The start of the range, which is a batch boundary or the log start.
   std::int64_t met_at = 0;  // The damage is at this offset or soon after it.
-  std::int64_t end = 0;  // The end of the range, which is a batch boundary or the log end.
-  std::size_t bytes = 0;  // An upper bound on the total size of the batches in the range.
+  std::int64_t end = 0;     // The end of the range, which is a batch boundary or the log end.
+  std::size_t bytes = 0;    // An upper bound on the total size of the batches in the range.
   /// A disk read failed somewhere in the range. Such damage cannot be repaired in place.
   bool unreadable = false;
 };
@@ -43,7 +43,8 @@ class LogSegments {
  public:
   /// `config` is the log's configuration, reflects later changes, and outlives this object.
   /// Requires: at least one segment.
-  LogSegments(const LogContext& context, const std::string& directory, const LogConfig& config, std::vector<SegmentPtr> segments);
+  LogSegments(const LogContext& context, const std::string& directory, const LogConfig& config,
+              std::vector<SegmentPtr> segments);
 
   const std::vector<SegmentPtr>& all() const { return segments_; }
   const SegmentPtr& first() const { return segments_.front(); }
@@ -65,7 +66,8 @@ class LogSegments {
 
   /// Whether the batch has to begin a new segment: the active one is full, or old.
   bool must_roll(const BatchHeader& header) const;
-  /// Closes the active segment and begins another one, which has no file until something is written.
+  /// Closes the active segment and begins another one, which has no file until something is
+  /// written.
   void roll(std::int64_t base_offset);
   /// Replaces all segments with one new segment. Requires: empty(), or the files are gone.
   void begin_at(std::int64_t base_offset);
@@ -82,21 +84,23 @@ class LogSegments {
   /// Makes all segments durable, and all changes to their names.
   Result<> sync_all();
   /// Cuts the files so that the log ends at `end`. Not durable before sync_all().
-  /// Requires: lock() is held or `end` is in the active segment; nothing is written meanwhile; `end` is a batch's start, the
-  /// log's start, or its end.
-  /// Returns: whether the log does end there. If not, the log starts inside the batch that was cut off, and the batches before it
-  /// lie below its start.
+  /// Requires: lock() is held or `end` is in the active segment; nothing is written meanwhile;
+  /// `end` is a batch's start, the log's start, or its end.
+  /// Returns: whether the log does end there. If not, the log starts inside the batch that was cut
+  /// off, and the batches before it lie below its start.
   Result<bool> cut(std::int64_t end);
   /// Removes all files, newest first, durably. Requires: begin_at() follows.
   Result<> remove_files();
-  /// Removes the segments that end at or below `log_start`; their files are renamed now and go to `deleted`. Requires: lock() is
-  /// held.
+  /// Removes the segments that end at or below `log_start`; their files are renamed now and go to
+  /// `deleted`. Requires: lock() is held.
   /// Returns: how many were removed.
   Result<std::uint32_t> remove_below(std::int64_t log_start, DeletedFiles& deleted);
-  /// Closes the file of a segment that will not be written to soon: there can be thousands of closed segments.
+  /// Closes the file of a segment that will not be written to soon: there can be thousands of
+  /// closed segments.
   void close_file(const SegmentPtr& segment);
 
-  // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is held ---
+  // --- rewriting (replace_segments.cc); those with a Result suspend, and require that lock() is
+  // held ---
 
   /// Creates an empty segment of a new generation, with the path of its temporary file. The segment
   /// is not part of the log.
@@ -110,7 +114,8 @@ class LogSegments {
   std::uint64_t times_replaced() const { return times_replaced_; }
   /// A file that is not there is no error.
   Result<> remove_file(const std::string& path);
-  /// Removes, durably, the files that rewrites up to `end` have made or replaced and that are not part of the log.
+  /// Removes, durably, the files that rewrites up to `end` have made or replaced and that are not
+  /// part of the log.
   Result<> remove_stray_files(std::int64_t end);
 
   // --- damage ---
@@ -121,7 +126,8 @@ class LogSegments {
   bool has_damage() const;
 
   /// Returns what is wrong, if anything. The log must not be in the middle of a cut.
-  std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end, std::int64_t written_end) const;
+  std::optional<std::string> check_invariants(std::int64_t log_start, std::int64_t durable_end,
+                                              std::int64_t written_end) const;
 
  private:
   DiskTimeout timeout() const { return {context_.clock, config_.io_timeout()}; }

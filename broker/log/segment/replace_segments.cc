@@ -11,20 +11,27 @@ SegmentPtr LogSegments::make_draft(std::int64_t base_offset) {
   draft->seal();
   draft->generation = ++generation_;
   // The draft's end offset is not known yet.
-  draft->path = directory_ + "/" + SegmentName{base_offset, base_offset + 1, generation_}.text() + std::string(draft_suffix);
+  draft->path = directory_ + "/" + SegmentName{base_offset, base_offset + 1, generation_}.text() +
+                std::string(draft_suffix);
   return draft;
 }
 
-Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft, std::int64_t log_start) {
-  const std::string path = directory_ + "/" + SegmentName{draft->base_offset, draft->next_offset, draft->generation}.text();
+Result<std::vector<SegmentPtr>> LogSegments::install(const SegmentPtr& draft,
+                                                     std::int64_t log_start) {
+  const std::string path =
+      directory_ + "/" +
+      SegmentName{draft->base_offset, draft->next_offset, draft->generation}.text();
   TRY(context_.disk.rename(draft->path, path, timeout().deadline()));
   TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
   draft->path = path;
   draft->name_durable = true;
   draft->assigned_bytes = draft->synced_bytes = draft->written_bytes;
 
-  const auto beginning_at = [&](std::int64_t offset) { return std::ranges::find(segments_, offset, &Segment::base_offset); };
-  const auto begin = draft->base_offset <= log_start ? segments_.begin() : beginning_at(draft->base_offset);
+  const auto beginning_at = [&](std::int64_t offset) {
+    return std::ranges::find(segments_, offset, &Segment::base_offset);
+  };
+  const auto begin =
+      draft->base_offset <= log_start ? segments_.begin() : beginning_at(draft->base_offset);
   const auto end = beginning_at(draft->next_offset);
   ENSURE(begin < end);
   ENSURE(end != segments_.end());
@@ -43,7 +50,8 @@ Result<> LogSegments::remove_file(const std::string& path) {
 }
 
 Result<> LogSegments::remove_stray_files(std::int64_t end) {
-  const std::vector<DirectoryEntry> entries = TRY(context_.disk.list(directory_, timeout().deadline()));
+  const std::vector<DirectoryEntry> entries =
+      TRY(context_.disk.list(directory_, timeout().deadline()));
   std::set<std::string> in_use;
   for (const SegmentPtr& segment : segments_) in_use.insert(segment->path);
   for (const DirectoryEntry& entry : entries) {

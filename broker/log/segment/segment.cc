@@ -12,7 +12,8 @@ namespace {
 constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
 }  // namespace
 
-Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t index_interval_bytes, Time now)
+Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t index_interval_bytes,
+                 Time now)
     : base_offset(base),
       path(fmt::format("{}/{}", directory, segment_file_name(base))),
       next_offset(base),
@@ -71,7 +72,8 @@ void Segment::keep_for_reads(std::shared_ptr<File> opened) {
 Result<std::shared_ptr<File>> Segment::file(Disk& disk, DiskTimeout timeout) {
   if (file_ == nullptr) {
     std::shared_ptr<File> opened = TRY(disk.open(path, OpenMode::read, timeout.deadline()));
-    if (file_ == nullptr) keep_for_reads(std::move(opened));  // Another fiber may have opened the file in the meantime.
+    // Another fiber may have opened the file in the meantime.
+    if (file_ == nullptr) keep_for_reads(std::move(opened));
   }
   return file_;
 }
@@ -93,8 +95,8 @@ Error Segment::corrupt_at(std::uint64_t position, std::string_view what) const {
 // must be consecutive. If a header is not, either that header or the previous header may be
 // damaged.
 template <class Visit>
-Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected, Visit&& visit,
-                       BatchWalker::Depth depth) {
+Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position,
+                       std::int64_t expected, Visit&& visit, BatchWalker::Depth depth) {
   const std::shared_ptr<File> opened = TRY(file(disk, timeout));
   BatchWalker walker(*opened, timeout, position, written_bytes);
   for (std::int64_t before = expected;;) {
@@ -118,7 +120,8 @@ Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::in
   ENSURE(offset < next_offset);
   const SparseIndex::Entry* entry = index.at_or_before(offset);
   std::optional<Location> location;
-  TRY(walk(disk, timeout, entry == nullptr ? 0 : entry->position, entry == nullptr ? base_offset : entry->offset,
+  TRY(walk(disk, timeout, entry == nullptr ? 0 : entry->position,
+           entry == nullptr ? base_offset : entry->offset,
            [&](std::uint64_t position, const BatchHeader& header) {
              if (offset < header.next_offset()) location = Location{position, header};
              return !location.has_value();
@@ -127,12 +130,15 @@ Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::in
   return *location;
 }
 
-Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits) {
+Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset,
+                                 const ReadLimits& limits) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
   const std::uint64_t cuts = cuts_;
   std::uint64_t start = read_on_position_;
-  std::int64_t expected = offset;  // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may begin at a lower offset.
+  // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may
+  // begin at a lower offset.
+  std::int64_t expected = offset;
   if (offset != read_on_offset_) {
     const Location position = TRY(find(disk, timeout, offset));
     start = position.position;
@@ -141,7 +147,8 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   const std::shared_ptr<File> file = TRY(this->file(disk, timeout));
 
   const std::uint64_t left = written_bytes - start;
-  std::size_t wanted = static_cast<std::size_t>(std::min<std::uint64_t>(std::max(limits.max_bytes, batch_header_bytes), left));
+  std::size_t wanted = static_cast<std::size_t>(
+      std::min<std::uint64_t>(std::max(limits.max_bytes, batch_header_bytes), left));
   Slice run = TRY(file->read_at(start, wanted, timeout.deadline()));
   if (limits.min_one_batch && run.size() >= batch_header_bytes) {
     const Result<BatchHeader> first = read_batch_header(run);
@@ -150,7 +157,8 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
       run = TRY(file->read_at(start, wanted, timeout.deadline()));
     }
   }
-  if (run.size() < wanted) return corrupt_at(start + run.size(), "the file is shorter than what was written");
+  if (run.size() < wanted)
+    return corrupt_at(start + run.size(), "the file is shorter than what was written");
 
   ReadResult result;
   result.next_offset = offset;
@@ -158,7 +166,8 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   while (run.size() - at >= batch_header_bytes) {
     const Result<BatchHeader> header = read_batch_header(run.from(at));
     const bool whole = header.has_value() && header->bytes <= run.size() - at;
-    if (header.has_value() && !whole && header->bytes <= left - at) break;  // The batch extends past the requested size.
+    // The batch extends past the requested size.
+    if (header.has_value() && !whole && header->bytes <= left - at) break;
     const bool in_place = whole && header->base_offset == expected;
     if (!in_place || !batch_checksum_matches(run.part(at, header->bytes))) {
       // The earlier batches are intact. The next read starts here and reports the damage.
@@ -166,7 +175,8 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
       return corrupt_at(start + at, "not the batch that was written here, or damaged");
     }
     if (header->next_offset() > limits.upper_bound) break;
-    if (header->bytes > limits.max_bytes && !(limits.min_one_batch && result.batches.empty())) break;
+    if (header->bytes > limits.max_bytes && !(limits.min_one_batch && result.batches.empty()))
+      break;
     result.batches.push_back(run.part(at, header->bytes));
     result.bytes += header->bytes;
     result.next_offset = header->next_offset();
@@ -187,13 +197,15 @@ Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t o
   return result;
 }
 
-Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp, std::int64_t from) {
+Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout,
+                                                 std::int64_t timestamp, std::int64_t from) {
   if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
 
   const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
   std::uint64_t position = entry == nullptr ? 0 : entry->position;
   std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
-  // Batches below `from` may be deleted. No replica can repair them, so their checksums must not stop the search.
+  // Batches below `from` may be deleted. No replica can repair them, so their checksums must not
+  // stop the search.
   if (from > expected) {
     const Location first = TRY(find(disk, timeout, from));
     position = first.position;
@@ -214,7 +226,8 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
   return found;
 }
 
-Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to) {
+Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from,
+                                              std::int64_t to) {
   // The index does not know where the newest batch ends, but no walk is needed if the whole segment
   // is below `to`.
   if (index.max_timestamp_offset() >= from && next_offset <= to)

@@ -1,9 +1,10 @@
 // Segment: one file of a partition's log. It holds consecutive batches, and is named after the
 // offset of its first batch.
 //
-// A segment knows how far its file is written and how far it is synced; it decides nothing. Only the last segment of a log grows.
-// Every read checks that a batch has the expected offset (which finds misdirected writes) and the right checksum (which finds bit
-// rot), and else fails with `corrupt`.
+// A segment knows how far its file is written and how far it is synced; it decides nothing. Only
+// the last segment of a log grows. Every read checks that a batch has the expected offset (which
+// finds misdirected writes) and the right checksum (which finds bit rot), and else fails with
+// `corrupt`.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,8 @@ inline constexpr std::string_view deleted_suffix = ".deleted";
 
 class Segment {
  public:
-  Segment(std::string_view directory, std::int64_t base_offset, std::uint64_t index_interval_bytes, Time now);
+  Segment(std::string_view directory, std::int64_t base_offset, std::uint64_t index_interval_bytes,
+          Time now);
   ~Segment();
   Segment(const Segment&) = delete;
   Segment& operator=(const Segment&) = delete;
@@ -45,24 +47,29 @@ class Segment {
   std::int64_t generation = 0;  // SegmentName
 
   // Volatile.
-  std::int64_t next_offset;  // The offset after the written batches.
-  std::uint64_t written_bytes = 0;  // The total size of the complete batches in the file.
-  std::uint64_t synced_bytes = 0;  // The written bytes that a successful sync covers.
+  std::int64_t next_offset;          // The offset after the written batches.
+  std::uint64_t written_bytes = 0;   // The total size of the complete batches in the file.
+  std::uint64_t synced_bytes = 0;    // The written bytes that a successful sync covers.
   std::uint64_t assigned_bytes = 0;  // The bytes that are written, being written, or queued.
   std::size_t largest_batch_bytes = 0;
   bool name_durable = false;
   bool thinned = false;  // Whether any batch in the segment is thinned.
-  bool purged = false;  // Whether any batch in the segment is purged.
-  Time first_append;  // The monotonic time of the first append. After a restart, it is derived from the first batch's timestamp.
+  bool purged = false;   // Whether any batch in the segment is purged.
+  /// The monotonic time of the first append. After a restart, it is derived from the first batch's
+  /// timestamp.
+  Time first_append;
   Time last_append;
   SparseIndex index;
-  std::set<std::int64_t> suspects;  // The offsets at or near which a read has found corrupted bytes.
-  std::optional<std::int64_t> read_failed_at;  // The offset of a read that failed with a disk error.
+  /// The offsets at or near which a read has found corrupted bytes.
+  std::set<std::int64_t> suspects;
+  /// The offset of a read that failed with a disk error.
+  std::optional<std::int64_t> read_failed_at;
 
   /// Adds a batch whose write has completed.
   void add(const BatchHeader& header);
 
-  /// Opens the file for reading and writing: creates it, or empties an existing one. Requires: nothing is written yet.
+  /// Opens the file for reading and writing: creates it, or empties an existing one. Requires:
+  /// nothing is written yet.
   Result<> create(Disk& disk, DiskTimeout timeout);
   /// Returns the open file for reading. A closed file is opened read-only, which also works on a
   /// read-only disk.
@@ -73,26 +80,30 @@ class Segment {
   bool is_open() const { return file_ != nullptr; }
   /// Returns whether a file with this segment's name may exist.
   bool has_file() const { return written_bytes != 0 || is_open(); }
-  /// Call it when the segment does not grow any more: thins the index and closes the file, once running reads have ended.
+  /// Call it when the segment does not grow any more: thins the index and closes the file, once
+  /// running reads have ended.
   void seal();
 
   /// Reads whole batches, starting with the batch that holds `offset`.
   /// Requires: base_offset <= offset < next_offset.
   /// Errors: corrupt (a batch is invalid, and none of its bytes are returned); otherwise as
   /// File::read_at.
-  Result<ReadResult> read(Disk& disk, DiskTimeout timeout, std::int64_t offset, const ReadLimits& limits);
+  Result<ReadResult> read(Disk& disk, DiskTimeout timeout, std::int64_t offset,
+                          const ReadLimits& limits);
 
-  /// The base offset of the first batch that ends after `from` and whose newest timestamp is at least `timestamp`; next_offset if
-  /// there is none. Errors: as find.
-  Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp, std::int64_t from);
-  /// The first batch with the greatest timestamp among those that end after `from` and at or before `to`.
+  /// The base offset of the first batch that ends after `from` and whose newest timestamp is at
+  /// least `timestamp`; next_offset if there is none. Errors: as find.
+  Result<std::int64_t> batch_at_timestamp(Disk& disk, DiskTimeout timeout, std::int64_t timestamp,
+                                          std::int64_t from);
+  /// The first batch with the greatest timestamp among those that end after `from` and at or before
+  /// `to`.
   struct Newest {
     std::int64_t timestamp = SparseIndex::no_timestamp;
     std::int64_t batch_offset = 0;
   };
   Result<Newest> newest_batch(Disk& disk, DiskTimeout timeout, std::int64_t from, std::int64_t to);
-  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and indexes again what is left. No
-  /// sync.
+  /// Cuts the file so that `offset`, or the start of the batch that holds it, is the end, and
+  /// indexes again what is left. No sync.
   /// Requires: base_offset <= offset < next_offset.
   Result<> cut(Disk& disk, DiskTimeout timeout, std::int64_t offset);
   /// Returns the number of cuts begun plus the number of cuts ended. The sum is odd while the file
@@ -114,7 +125,8 @@ class Segment {
 
   /// Returns whether the index and the position of the last read lie inside the file.
   bool knows_its_bytes() const {
-    return index.ends_below(written_bytes) && (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
+    return index.ends_below(written_bytes) &&
+           (read_on_offset_ < 0 || read_on_position_ <= written_bytes);
   }
 
   /// The file position and header of the batch that holds `offset`.
@@ -127,15 +139,16 @@ class Segment {
 
  private:
   template <class Visit>
-  Result<> walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected, Visit&& visit,
-                BatchWalker::Depth depth = BatchWalker::Depth::headers);
+  Result<> walk(Disk& disk, DiskTimeout timeout, std::uint64_t position, std::int64_t expected,
+                Visit&& visit, BatchWalker::Depth depth = BatchWalker::Depth::headers);
   Error corrupt_at(std::uint64_t position, std::string_view what) const;
   void keep_for_reads(std::shared_ptr<File> opened);
 
   LogCommons* commons_ = nullptr;
   Counted counted_;
   Counted closing_;
-  std::shared_ptr<File> file_;  // Reads in progress share the file, and can continue after the segment is deleted.
+  /// Reads in progress share the file, and can continue after the segment is deleted.
+  std::shared_ptr<File> file_;
   bool writable_ = false;
   std::uint64_t cuts_ = 0;
   // The end of the last read from the file. A sequential consumer continues there without a search.

@@ -31,7 +31,8 @@ std::optional<SegmentName> SegmentName::parse(std::string_view text) {
 
 std::vector<SegmentName> take_replaced(std::vector<SegmentName>& names) {
   std::sort(names.begin(), names.end(), [](const SegmentName& a, const SegmentName& b) {
-    return std::tie(a.generation, a.base_offset, a.next_offset) > std::tie(b.generation, b.base_offset, b.next_offset);
+    return std::tie(a.generation, a.base_offset, a.next_offset) >
+           std::tie(b.generation, b.base_offset, b.next_offset);
   });
   std::map<std::int64_t, SegmentName> kept;
   std::vector<SegmentName> replaced;

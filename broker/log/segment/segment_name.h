@@ -17,7 +17,9 @@ namespace faultline {
 struct SegmentName {
   std::int64_t base_offset = 0;
   std::int64_t next_offset = 0;  // This offset is set only for a rewritten segment.
-  std::int64_t generation = 0;  // The sequence number of a rewritten segment within its log, or 0 if the segment was never rewritten.
+  /// The sequence number of a rewritten segment within its log, or 0 if the segment was never
+  /// rewritten.
+  std::int64_t generation = 0;
 
   bool operator==(const SegmentName&) const = default;
 
@@ -28,7 +30,9 @@ struct SegmentName {
 };
 
 /// Returns the file name of a segment that has not been rewritten.
-inline std::string segment_file_name(std::int64_t base_offset) { return SegmentName{base_offset}.text(); }
+inline std::string segment_file_name(std::int64_t base_offset) {
+  return SegmentName{base_offset}.text();
+}
 
 /// The end of a rewritten segment's file name until the file is complete.
 inline constexpr std::string_view draft_suffix = ".tmp";

@@ -19,8 +19,8 @@ namespace faultline {
 class SparseIndex {
  public:
   struct Entry {
-    std::int64_t offset = 0;  // The base offset of a batch.
-    std::uint64_t position = 0;  // The position of the batch in the file.
+    std::int64_t offset = 0;                    // The base offset of a batch.
+    std::uint64_t position = 0;                 // The position of the batch in the file.
     std::int64_t newest_before = no_timestamp;  // The newest timestamp of all earlier batches.
   };
   static constexpr std::int64_t no_timestamp = -1;

@@ -23,8 +23,10 @@ struct AddOffsetsToTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
-                      field("producer_epoch", &Self::producer_epoch), field("group_id", &Self::group_id));
+    return field_list(field("transactional_id", &Self::transactional_id),
+                      field("producer_id", &Self::producer_id),
+                      field("producer_epoch", &Self::producer_epoch),
+                      field("group_id", &Self::group_id));
   }
 };
 
@@ -38,7 +40,8 @@ struct AddOffsetsToTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code));
   }
 };
 

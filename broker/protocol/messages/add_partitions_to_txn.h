@@ -39,9 +39,10 @@ struct AddPartitionsToTxnRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
-                        field("producer_epoch", &Self::producer_epoch), field("verify_only", &Self::verify_only),
-                        field("topics", &Self::topics));
+      return field_list(field("transactional_id", &Self::transactional_id),
+                        field("producer_id", &Self::producer_id),
+                        field("producer_epoch", &Self::producer_epoch),
+                        field("verify_only", &Self::verify_only), field("topics", &Self::topics));
     }
   };
 
@@ -55,11 +56,12 @@ struct AddPartitionsToTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("transactions", &Self::transactions, since(4)),
-                      field("v3_and_below_transactional_id", &Self::v3_and_below_transactional_id, until(3)),
-                      field("v3_and_below_producer_id", &Self::v3_and_below_producer_id, until(3)),
-                      field("v3_and_below_producer_epoch", &Self::v3_and_below_producer_epoch, until(3)),
-                      field("v3_and_below_topics", &Self::v3_and_below_topics, until(3)));
+    return field_list(
+        field("transactions", &Self::transactions, since(4)),
+        field("v3_and_below_transactional_id", &Self::v3_and_below_transactional_id, until(3)),
+        field("v3_and_below_producer_id", &Self::v3_and_below_producer_id, until(3)),
+        field("v3_and_below_producer_epoch", &Self::v3_and_below_producer_epoch, until(3)),
+        field("v3_and_below_topics", &Self::v3_and_below_topics, until(3)));
   }
 };
 
@@ -87,7 +89,8 @@ struct AddPartitionsToTxnResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("results_by_partition", &Self::results_by_partition));
+      return field_list(field("name", &Self::name),
+                        field("results_by_partition", &Self::results_by_partition));
     }
   };
 
@@ -99,7 +102,8 @@ struct AddPartitionsToTxnResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("transactional_id", &Self::transactional_id), field("topic_results", &Self::topic_results));
+      return field_list(field("transactional_id", &Self::transactional_id),
+                        field("topic_results", &Self::topic_results));
     }
   };
 
@@ -112,9 +116,11 @@ struct AddPartitionsToTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(4)),
-                      field("results_by_transaction", &Self::results_by_transaction, since(4)),
-                      field("results_by_topic_v3_and_below", &Self::results_by_topic_v3_and_below, until(3)));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms),
+        field("error_code", &Self::error_code, since(4)),
+        field("results_by_transaction", &Self::results_by_transaction, since(4)),
+        field("results_by_topic_v3_and_below", &Self::results_by_topic_v3_and_below, until(3)));
   }
 };
 

@@ -27,7 +27,8 @@ struct AddRaftVoterRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
+      return field_list(field("name", &Self::name), field("host", &Self::host),
+                        field("port", &Self::port));
     }
   };
 
@@ -41,8 +42,9 @@ struct AddRaftVoterRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("cluster_id", &Self::cluster_id), field("timeout_ms", &Self::timeout_ms),
-                      field("voter_id", &Self::voter_id), field("voter_directory_id", &Self::voter_directory_id),
+    return field_list(field("cluster_id", &Self::cluster_id),
+                      field("timeout_ms", &Self::timeout_ms), field("voter_id", &Self::voter_id),
+                      field("voter_directory_id", &Self::voter_directory_id),
                       field("listeners", &Self::listeners));
   }
 };
@@ -58,7 +60,8 @@ struct AddRaftVoterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message));
   }
 };

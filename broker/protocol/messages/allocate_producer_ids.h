@@ -20,7 +20,8 @@ struct AllocateProducerIdsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
+    return field_list(field("broker_id", &Self::broker_id),
+                      field("broker_epoch", &Self::broker_epoch));
   }
 };
 
@@ -36,8 +37,10 @@ struct AllocateProducerIdsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("producer_id_start", &Self::producer_id_start), field("producer_id_len", &Self::producer_id_len));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
+                      field("producer_id_start", &Self::producer_id_start),
+                      field("producer_id_len", &Self::producer_id_len));
   }
 };
 

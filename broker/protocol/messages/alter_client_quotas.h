@@ -1,4 +1,5 @@
-// AlterClientQuotas: sets or removes single quotas of entities (KIP-546). The changes of one entity are made together.
+// AlterClientQuotas: sets or removes single quotas of entities (KIP-546). The changes of one entity
+// are made together.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,8 @@ struct AlterClientQuotasRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("key", &Self::key), field("value", &Self::value), field("remove", &Self::remove));
+        return field_list(field("key", &Self::key), field("value", &Self::value),
+                          field("remove", &Self::remove));
       }
     };
 
@@ -48,7 +50,8 @@ struct AlterClientQuotasRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("entries", &Self::entries), field("validate_only", &Self::validate_only));
+    return field_list(field("entries", &Self::entries),
+                      field("validate_only", &Self::validate_only));
   }
 };
 
@@ -64,20 +67,23 @@ struct AlterClientQuotasResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+      return field_list(field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message),
                         field("entity", &Self::entity));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Entry> entries;
-  std::int64_t metadata_applied = -1;  // This field is a Faultline extension. See docs/internals/formats/wire.md.
+  /// This field is a Faultline extension. See docs/internals/formats/wire.md.
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const AlterClientQuotasResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("entries", &Self::entries),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("entries", &Self::entries),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 1)));
   }
 };

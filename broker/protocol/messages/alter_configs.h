@@ -38,7 +38,8 @@ struct AlterConfigsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name),
                         field("configs", &Self::configs));
     }
   };
@@ -50,7 +51,8 @@ struct AlterConfigsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
+    return field_list(field("resources", &Self::resources),
+                      field("validate_only", &Self::validate_only));
   }
 };
 
@@ -67,20 +69,24 @@ struct AlterConfigsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name));
+      return field_list(field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message),
+                        field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Resource> responses;
-  std::int64_t metadata_applied = -1;  // This field is a Faultline extension. See docs/internals/formats/wire.md.
+  /// This field is a Faultline extension. See docs/internals/formats/wire.md.
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const AlterConfigsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

@@ -18,7 +18,8 @@ namespace faultline::protocol {
 /// Describes how a leader was elected.
 enum class LeaderRecoveryState : std::int8_t {
   recovered = 0,
-  recovering = 1,  // The leader was elected from outside the ISR and has not finished its recovery (KIP-704).
+  /// The leader was elected from outside the ISR and has not finished its recovery (KIP-704).
+  recovering = 1,
 };
 
 struct AlterPartitionRequest {
@@ -34,7 +35,8 @@ struct AlterPartitionRequest {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch));
+          return field_list(field("broker_id", &Self::broker_id),
+                            field("broker_epoch", &Self::broker_epoch));
         }
       };
 
@@ -49,10 +51,12 @@ struct AlterPartitionRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(
-            field("partition_index", &Self::partition_index), field("leader_epoch", &Self::leader_epoch),
-            field("new_isr", &Self::new_isr, until(2)), field("new_isr_with_epochs", &Self::new_isr_with_epochs, since(3)),
-            field("leader_recovery_state", &Self::leader_recovery_state), field("partition_epoch", &Self::partition_epoch));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("leader_epoch", &Self::leader_epoch),
+                          field("new_isr", &Self::new_isr, until(2)),
+                          field("new_isr_with_epochs", &Self::new_isr_with_epochs, since(3)),
+                          field("leader_recovery_state", &Self::leader_recovery_state),
+                          field("partition_epoch", &Self::partition_epoch));
       }
     };
 
@@ -75,8 +79,8 @@ struct AlterPartitionRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("broker_id", &Self::broker_id), field("broker_epoch", &Self::broker_epoch),
-                      field("topics", &Self::topics));
+    return field_list(field("broker_id", &Self::broker_id),
+                      field("broker_epoch", &Self::broker_epoch), field("topics", &Self::topics));
   }
 };
 
@@ -92,17 +96,20 @@ struct AlterPartitionResponse {
       std::vector<std::int32_t> isr;
       LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::recovered;
       std::int32_t partition_epoch = 0;
-      std::int32_t min_insync_replicas = 0;  // The minimum that the controller applied (a Faultline extension).
+      // The minimum that the controller applied (a Faultline extension).
+      std::int32_t min_insync_replicas = 0;
 
       bool operator==(const Partition&) const = default;
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
-                          field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch),
-                          field("isr", &Self::isr), field("leader_recovery_state", &Self::leader_recovery_state),
-                          field("partition_epoch", &Self::partition_epoch),
-                          field("min_insync_replicas", &Self::min_insync_replicas, tagged(own_tags, 0)));
+        return field_list(
+            field("partition_index", &Self::partition_index),
+            field("error_code", &Self::error_code), field("leader_id", &Self::leader_id),
+            field("leader_epoch", &Self::leader_epoch), field("isr", &Self::isr),
+            field("leader_recovery_state", &Self::leader_recovery_state),
+            field("partition_epoch", &Self::partition_epoch),
+            field("min_insync_replicas", &Self::min_insync_replicas, tagged(own_tags, 0)));
       }
     };
 
@@ -125,8 +132,8 @@ struct AlterPartitionResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code), field("topics", &Self::topics));
   }
 };
 

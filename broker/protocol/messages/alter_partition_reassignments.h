@@ -26,7 +26,8 @@ struct AlterPartitionReassignmentsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("replicas", &Self::replicas));
       }
     };
 
@@ -49,9 +50,10 @@ struct AlterPartitionReassignmentsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("timeout_ms", &Self::timeout_ms),
-                      field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
-                      field("topics", &Self::topics));
+    return field_list(
+        field("timeout_ms", &Self::timeout_ms),
+        field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
+        field("topics", &Self::topics));
   }
 };
 
@@ -68,7 +70,8 @@ struct AlterPartitionReassignmentsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message));
       }
     };
@@ -89,17 +92,19 @@ struct AlterPartitionReassignmentsResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> responses;
   bool allow_replication_factor_change = true;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const AlterPartitionReassignmentsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
-                      field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
-                      field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                      field("responses", &Self::responses),
-                      field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms),
+        field("allow_replication_factor_change", &Self::allow_replication_factor_change, since(1)),
+        field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+        field("responses", &Self::responses),
+        field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }
 };
 

@@ -60,7 +60,8 @@ struct AlterReplicaLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+      return field_list(field("partition_index", &Self::partition_index),
+                        field("error_code", &Self::error_code));
     }
   };
 
@@ -72,7 +73,8 @@ struct AlterReplicaLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name),
+                        field("partitions", &Self::partitions));
     }
   };
 
@@ -83,7 +85,8 @@ struct AlterReplicaLogDirsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results));
   }
 };
 

@@ -1,4 +1,5 @@
-// AlterUserScramCredentials: sets and deletes SCRAM credentials (KIP-554). The client salts the password, so no broker sees it.
+// AlterUserScramCredentials: sets and deletes SCRAM credentials (KIP-554). The client salts the
+// password, so no broker sees it.
 #pragma once
 
 #include <cstdint>
@@ -40,8 +41,9 @@ struct AlterUserScramCredentialsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("mechanism", &Self::mechanism), field("iterations", &Self::iterations),
-                        field("salt", &Self::salt), field("salted_password", &Self::salted_password));
+      return field_list(field("name", &Self::name), field("mechanism", &Self::mechanism),
+                        field("iterations", &Self::iterations), field("salt", &Self::salt),
+                        field("salted_password", &Self::salted_password));
     }
   };
 
@@ -75,13 +77,15 @@ struct AlterUserScramCredentialsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<User> results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const AlterUserScramCredentialsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }
 };

@@ -68,7 +68,8 @@ struct ApiVersionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("max_version_level", &Self::max_version_level),
+      return field_list(field("name", &Self::name),
+                        field("max_version_level", &Self::max_version_level),
                         field("min_version_level", &Self::min_version_level));
     }
   };
@@ -80,19 +81,22 @@ struct ApiVersionsResponse {
   std::int64_t finalized_features_epoch = -1;
   std::vector<FinalizedFeature> finalized_features;
   bool zk_migration_ready = false;
-  std::string history_conflict;  // The value of quorum::Node::history_conflict() (a Faultline extension). An excluded node serves no other request.
+  /// The value of quorum::Node::history_conflict() (a Faultline extension). An excluded node serves
+  /// no other request.
+  std::string history_conflict;
 
   bool operator==(const ApiVersionsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("error_code", &Self::error_code), field("api_keys", &Self::api_keys),
-                      field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
-                      field("supported_features", &Self::supported_features, tagged(0, 3)),
-                      field("finalized_features_epoch", &Self::finalized_features_epoch, tagged(1, 3)),
-                      field("finalized_features", &Self::finalized_features, tagged(2, 3)),
-                      field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)),
-                      field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)));
+    return field_list(
+        field("error_code", &Self::error_code), field("api_keys", &Self::api_keys),
+        field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+        field("supported_features", &Self::supported_features, tagged(0, 3)),
+        field("finalized_features_epoch", &Self::finalized_features_epoch, tagged(1, 3)),
+        field("finalized_features", &Self::finalized_features, tagged(2, 3)),
+        field("zk_migration_ready", &Self::zk_migration_ready, tagged(3, 3)),
+        field("history_conflict", &Self::history_conflict, tagged(own_tags, 3)));
   }
 };
 

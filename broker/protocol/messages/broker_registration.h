@@ -31,7 +31,8 @@ struct BrokerRegistrationRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port),
+      return field_list(field("name", &Self::name), field("host", &Self::host),
+                        field("port", &Self::port),
                         field("security_protocol", &Self::security_protocol));
     }
   };
@@ -45,7 +46,8 @@ struct BrokerRegistrationRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("min_supported_version", &Self::min_supported_version),
+      return field_list(field("name", &Self::name),
+                        field("min_supported_version", &Self::min_supported_version),
                         field("max_supported_version", &Self::max_supported_version));
     }
   };
@@ -75,20 +77,24 @@ struct BrokerRegistrationRequest {
   /// Proves a clean shutdown by giving the epoch of the incarnation that shut down.
   std::int64_t previous_broker_epoch = -1;
   std::vector<DamagedLog> damaged;
-  std::vector<DamagedLog> torn;  // The logs in which recovery truncated a tail that looked like an interrupted write.
+  /// The logs in which recovery truncated a tail that looked like an interrupted write.
+  std::vector<DamagedLog> torn;
   bool all_torn = false;  // Whether the broker has no evidence that any log is complete.
 
   bool operator==(const BrokerRegistrationRequest&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(
-        field("broker_id", &Self::broker_id), field("cluster_id", &Self::cluster_id),
-        field("incarnation_id", &Self::incarnation_id), field("listeners", &Self::listeners), field("features", &Self::features),
-        field("rack", &Self::rack), field("is_migrating_zk_broker", &Self::is_migrating_zk_broker, since(1)),
-        field("log_dirs", &Self::log_dirs, since(2)), field("previous_broker_epoch", &Self::previous_broker_epoch, since(3)),
-        field("damaged", &Self::damaged, tagged(own_tags, 0)), field("torn", &Self::torn, tagged(own_tags + 1, 0)),
-        field("all_torn", &Self::all_torn, tagged(own_tags + 2, 0)));
+    return field_list(field("broker_id", &Self::broker_id), field("cluster_id", &Self::cluster_id),
+                      field("incarnation_id", &Self::incarnation_id),
+                      field("listeners", &Self::listeners), field("features", &Self::features),
+                      field("rack", &Self::rack),
+                      field("is_migrating_zk_broker", &Self::is_migrating_zk_broker, since(1)),
+                      field("log_dirs", &Self::log_dirs, since(2)),
+                      field("previous_broker_epoch", &Self::previous_broker_epoch, since(3)),
+                      field("damaged", &Self::damaged, tagged(own_tags, 0)),
+                      field("torn", &Self::torn, tagged(own_tags + 1, 0)),
+                      field("all_torn", &Self::all_torn, tagged(own_tags + 2, 0)));
   }
 };
 
@@ -103,7 +109,8 @@ struct BrokerRegistrationResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("broker_epoch", &Self::broker_epoch));
   }
 };

@@ -76,11 +76,14 @@ struct ConsumerGroupDescribeResponse {
       template <class Self>
       static constexpr auto fields() {
         return field_list(
-            field("member_id", &Self::member_id), field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
-            field("member_epoch", &Self::member_epoch), field("client_id", &Self::client_id),
-            field("client_host", &Self::client_host), field("subscribed_topic_names", &Self::subscribed_topic_names),
-            field("subscribed_topic_regex", &Self::subscribed_topic_regex), field("assignment", &Self::assignment),
-            field("target_assignment", &Self::target_assignment), field("member_type", &Self::member_type, since(1)));
+            field("member_id", &Self::member_id), field("instance_id", &Self::instance_id),
+            field("rack_id", &Self::rack_id), field("member_epoch", &Self::member_epoch),
+            field("client_id", &Self::client_id), field("client_host", &Self::client_host),
+            field("subscribed_topic_names", &Self::subscribed_topic_names),
+            field("subscribed_topic_regex", &Self::subscribed_topic_regex),
+            field("assignment", &Self::assignment),
+            field("target_assignment", &Self::target_assignment),
+            field("member_type", &Self::member_type, since(1)));
       }
     };
 
@@ -98,11 +101,13 @@ struct ConsumerGroupDescribeResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("group_id", &Self::group_id), field("group_state", &Self::group_state),
-                        field("group_epoch", &Self::group_epoch), field("assignment_epoch", &Self::assignment_epoch),
-                        field("assignor_name", &Self::assignor_name), field("members", &Self::members),
-                        field("authorized_operations", &Self::authorized_operations));
+      return field_list(
+          field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+          field("group_id", &Self::group_id), field("group_state", &Self::group_state),
+          field("group_epoch", &Self::group_epoch),
+          field("assignment_epoch", &Self::assignment_epoch),
+          field("assignor_name", &Self::assignor_name), field("members", &Self::members),
+          field("authorized_operations", &Self::authorized_operations));
     }
   };
 
@@ -113,7 +118,8 @@ struct ConsumerGroupDescribeResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("groups", &Self::groups));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("groups", &Self::groups));
   }
 };
 

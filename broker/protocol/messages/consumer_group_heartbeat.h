@@ -46,11 +46,13 @@ struct ConsumerGroupHeartbeatRequest {
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("group_id", &Self::group_id), field("member_id", &Self::member_id),
-                      field("member_epoch", &Self::member_epoch), field("instance_id", &Self::instance_id),
-                      field("rack_id", &Self::rack_id), field("rebalance_timeout_ms", &Self::rebalance_timeout_ms),
+                      field("member_epoch", &Self::member_epoch),
+                      field("instance_id", &Self::instance_id), field("rack_id", &Self::rack_id),
+                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms),
                       field("subscribed_topic_names", &Self::subscribed_topic_names),
                       field("subscribed_topic_regex", &Self::subscribed_topic_regex, since(1)),
-                      field("server_assignor", &Self::server_assignor), field("topic_partitions", &Self::topic_partitions));
+                      field("server_assignor", &Self::server_assignor),
+                      field("topic_partitions", &Self::topic_partitions));
   }
 };
 
@@ -92,10 +94,12 @@ struct ConsumerGroupHeartbeatResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("member_id", &Self::member_id),
-                      field("member_epoch", &Self::member_epoch), field("heartbeat_interval_ms", &Self::heartbeat_interval_ms),
-                      field("assignment", &Self::assignment));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message), field("member_id", &Self::member_id),
+        field("member_epoch", &Self::member_epoch),
+        field("heartbeat_interval_ms", &Self::heartbeat_interval_ms),
+        field("assignment", &Self::assignment));
   }
 };
 

@@ -29,10 +29,11 @@ struct CreateAclsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
-                        field("pattern_type", &Self::pattern_type), field("principal", &Self::principal),
-                        field("host", &Self::host), field("operation", &Self::operation),
-                        field("permission_type", &Self::permission_type));
+      return field_list(
+          field("resource_type", &Self::resource_type),
+          field("resource_name", &Self::resource_name), field("pattern_type", &Self::pattern_type),
+          field("principal", &Self::principal), field("host", &Self::host),
+          field("operation", &Self::operation), field("permission_type", &Self::permission_type));
     }
   };
 
@@ -57,19 +58,22 @@ struct CreateAclsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message));
+      return field_list(field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Creation> results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const CreateAclsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

@@ -36,7 +36,8 @@ struct CreatePartitionsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("count", &Self::count), field("assignments", &Self::assignments));
+      return field_list(field("name", &Self::name), field("count", &Self::count),
+                        field("assignments", &Self::assignments));
     }
   };
 
@@ -72,13 +73,15 @@ struct CreatePartitionsResponse {
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Topic> results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const CreatePartitionsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

@@ -27,7 +27,8 @@ struct CreateTopicsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("broker_ids", &Self::broker_ids));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("broker_ids", &Self::broker_ids));
       }
     };
 
@@ -54,8 +55,8 @@ struct CreateTopicsRequest {
     template <class Self>
     static constexpr auto fields() {
       return field_list(field("name", &Self::name), field("num_partitions", &Self::num_partitions),
-                        field("replication_factor", &Self::replication_factor), field("assignments", &Self::assignments),
-                        field("configs", &Self::configs));
+                        field("replication_factor", &Self::replication_factor),
+                        field("assignments", &Self::assignments), field("configs", &Self::configs));
     }
   };
 
@@ -87,8 +88,10 @@ struct CreateTopicsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("name", &Self::name), field("value", &Self::value), field("read_only", &Self::read_only),
-                          field("config_source", &Self::config_source), field("is_sensitive", &Self::is_sensitive));
+        return field_list(field("name", &Self::name), field("value", &Self::value),
+                          field("read_only", &Self::read_only),
+                          field("config_source", &Self::config_source),
+                          field("is_sensitive", &Self::is_sensitive));
       }
     };
 
@@ -105,24 +108,27 @@ struct CreateTopicsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("topic_id", &Self::topic_id, since(7)),
-                        field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("topic_config_error_code", &Self::topic_config_error_code, tagged(0, 5)),
-                        field("num_partitions", &Self::num_partitions, since(5)),
-                        field("replication_factor", &Self::replication_factor, since(5)),
-                        field("configs", &Self::configs, since(5)));
+      return field_list(
+          field("name", &Self::name), field("topic_id", &Self::topic_id, since(7)),
+          field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+          field("topic_config_error_code", &Self::topic_config_error_code, tagged(0, 5)),
+          field("num_partitions", &Self::num_partitions, since(5)),
+          field("replication_factor", &Self::replication_factor, since(5)),
+          field("configs", &Self::configs, since(5)));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Topic> topics;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const CreateTopicsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 5)));
   }
 };

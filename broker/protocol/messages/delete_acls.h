@@ -1,4 +1,5 @@
-// DeleteAcls: removes the ACLs that filters match. The results are in the order of the request (KIP-140, KIP-290).
+// DeleteAcls: removes the ACLs that filters match. The results are in the order of the request
+// (KIP-140, KIP-290).
 #pragma once
 
 #include <cstdint>
@@ -32,8 +33,10 @@ struct DeleteAclsRequest {
       return field_list(field("resource_type_filter", &Self::resource_type_filter),
                         field("resource_name_filter", &Self::resource_name_filter),
                         field("pattern_type_filter", &Self::pattern_type_filter),
-                        field("principal_filter", &Self::principal_filter), field("host_filter", &Self::host_filter),
-                        field("operation", &Self::operation), field("permission_type", &Self::permission_type));
+                        field("principal_filter", &Self::principal_filter),
+                        field("host_filter", &Self::host_filter),
+                        field("operation", &Self::operation),
+                        field("permission_type", &Self::permission_type));
     }
   };
 
@@ -65,11 +68,12 @@ struct DeleteAclsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
-                        field("pattern_type", &Self::pattern_type), field("principal", &Self::principal),
-                        field("host", &Self::host), field("operation", &Self::operation),
-                        field("permission_type", &Self::permission_type));
+      return field_list(
+          field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+          field("resource_type", &Self::resource_type),
+          field("resource_name", &Self::resource_name), field("pattern_type", &Self::pattern_type),
+          field("principal", &Self::principal), field("host", &Self::host),
+          field("operation", &Self::operation), field("permission_type", &Self::permission_type));
     }
   };
 
@@ -82,20 +86,23 @@ struct DeleteAclsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+      return field_list(field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message),
                         field("matching_acls", &Self::matching_acls));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Filter> filter_results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const DeleteAclsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("filter_results", &Self::filter_results),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("filter_results", &Self::filter_results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }
 };

@@ -47,7 +47,8 @@ struct DeleteGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results));
   }
 };
 

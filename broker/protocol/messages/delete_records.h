@@ -24,7 +24,8 @@ struct DeleteRecordsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("offset", &Self::offset));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("offset", &Self::offset));
       }
     };
 
@@ -63,7 +64,8 @@ struct DeleteRecordsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("low_watermark", &Self::low_watermark),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("low_watermark", &Self::low_watermark),
                           field("error_code", &Self::error_code));
       }
     };
@@ -86,7 +88,8 @@ struct DeleteRecordsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics));
   }
 };
 

@@ -37,7 +37,8 @@ struct DeleteTopicsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("topics", &Self::topics, since(6)), field("topic_names", &Self::topic_names, until(5)),
+    return field_list(field("topics", &Self::topics, since(6)),
+                      field("topic_names", &Self::topic_names, until(5)),
                       field("timeout_ms", &Self::timeout_ms));
   }
 };
@@ -55,20 +56,24 @@ struct DeleteTopicsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, nullable(6)), field("topic_id", &Self::topic_id, since(6)),
-                        field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(5)));
+      return field_list(field("name", &Self::name, nullable(6)),
+                        field("topic_id", &Self::topic_id, since(6)),
+                        field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message, since(5)));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Topic> responses;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const DeleteTopicsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 4)));
   }
 };

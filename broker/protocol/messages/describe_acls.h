@@ -32,8 +32,10 @@ struct DescribeAclsRequest {
     return field_list(field("resource_type_filter", &Self::resource_type_filter),
                       field("resource_name_filter", &Self::resource_name_filter),
                       field("pattern_type_filter", &Self::pattern_type_filter),
-                      field("principal_filter", &Self::principal_filter), field("host_filter", &Self::host_filter),
-                      field("operation", &Self::operation), field("permission_type", &Self::permission_type));
+                      field("principal_filter", &Self::principal_filter),
+                      field("host_filter", &Self::host_filter),
+                      field("operation", &Self::operation),
+                      field("permission_type", &Self::permission_type));
   }
 };
 
@@ -50,7 +52,8 @@ struct DescribeAclsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("principal", &Self::principal), field("host", &Self::host), field("operation", &Self::operation),
+      return field_list(field("principal", &Self::principal), field("host", &Self::host),
+                        field("operation", &Self::operation),
                         field("permission_type", &Self::permission_type));
     }
   };
@@ -65,7 +68,8 @@ struct DescribeAclsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name),
                         field("pattern_type", &Self::pattern_type), field("acls", &Self::acls));
     }
   };
@@ -79,8 +83,9 @@ struct DescribeAclsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("resources", &Self::resources));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message), field("resources", &Self::resources));
   }
 };
 

@@ -29,8 +29,8 @@ struct DescribeClientQuotasRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("entity_type", &Self::entity_type), field("match_type", &Self::match_type),
-                        field("match", &Self::match));
+      return field_list(field("entity_type", &Self::entity_type),
+                        field("match_type", &Self::match_type), field("match", &Self::match));
     }
   };
 
@@ -81,8 +81,9 @@ struct DescribeClientQuotasResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("entries", &Self::entries));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message), field("entries", &Self::entries));
   }
 };
 

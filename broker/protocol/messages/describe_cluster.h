@@ -25,7 +25,8 @@ struct DescribeClusterRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("include_cluster_authorized_operations", &Self::include_cluster_authorized_operations),
+    return field_list(field("include_cluster_authorized_operations",
+                            &Self::include_cluster_authorized_operations),
                       field("endpoint_type", &Self::endpoint_type, since(1)),
                       field("include_fenced_brokers", &Self::include_fenced_brokers, since(2)));
   }
@@ -45,8 +46,9 @@ struct DescribeClusterResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("broker_id", &Self::broker_id), field("host", &Self::host), field("port", &Self::port),
-                        field("rack", &Self::rack), field("is_fenced", &Self::is_fenced, since(2)));
+      return field_list(field("broker_id", &Self::broker_id), field("host", &Self::host),
+                        field("port", &Self::port), field("rack", &Self::rack),
+                        field("is_fenced", &Self::is_fenced, since(2)));
     }
   };
 
@@ -63,11 +65,13 @@ struct DescribeClusterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("endpoint_type", &Self::endpoint_type, since(1)),
-                      field("cluster_id", &Self::cluster_id), field("controller_id", &Self::controller_id),
-                      field("brokers", &Self::brokers),
-                      field("cluster_authorized_operations", &Self::cluster_authorized_operations));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message),
+        field("endpoint_type", &Self::endpoint_type, since(1)),
+        field("cluster_id", &Self::cluster_id), field("controller_id", &Self::controller_id),
+        field("brokers", &Self::brokers),
+        field("cluster_authorized_operations", &Self::cluster_authorized_operations));
   }
 };
 

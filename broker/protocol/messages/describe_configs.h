@@ -26,7 +26,8 @@ struct DescribeConfigsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name),
                         field("configuration_keys", &Self::configuration_keys));
     }
   };
@@ -39,7 +40,8 @@ struct DescribeConfigsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("resources", &Self::resources), field("include_synonyms", &Self::include_synonyms),
+    return field_list(field("resources", &Self::resources),
+                      field("include_synonyms", &Self::include_synonyms),
                       field("include_documentation", &Self::include_documentation, since(3)));
   }
 };
@@ -58,7 +60,8 @@ struct DescribeConfigsResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("name", &Self::name), field("value", &Self::value), field("source", &Self::source));
+          return field_list(field("name", &Self::name), field("value", &Self::value),
+                            field("source", &Self::source));
         }
       };
 
@@ -75,10 +78,12 @@ struct DescribeConfigsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("name", &Self::name), field("value", &Self::value), field("read_only", &Self::read_only),
-                          field("config_source", &Self::config_source), field("is_sensitive", &Self::is_sensitive),
-                          field("synonyms", &Self::synonyms), field("config_type", &Self::config_type, since(3)),
-                          field("documentation", &Self::documentation, since(3)));
+        return field_list(
+            field("name", &Self::name), field("value", &Self::value),
+            field("read_only", &Self::read_only), field("config_source", &Self::config_source),
+            field("is_sensitive", &Self::is_sensitive), field("synonyms", &Self::synonyms),
+            field("config_type", &Self::config_type, since(3)),
+            field("documentation", &Self::documentation, since(3)));
       }
     };
 
@@ -92,9 +97,10 @@ struct DescribeConfigsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
-                        field("configs", &Self::configs));
+      return field_list(
+          field("error_code", &Self::error_code), field("error_message", &Self::error_message),
+          field("resource_type", &Self::resource_type),
+          field("resource_name", &Self::resource_name), field("configs", &Self::configs));
     }
   };
 
@@ -105,7 +111,8 @@ struct DescribeConfigsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("results", &Self::results));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("results", &Self::results));
   }
 };
 

@@ -25,8 +25,9 @@ struct DescribeGroupsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("groups", &Self::groups),
-                      field("include_authorized_operations", &Self::include_authorized_operations, since(3)));
+    return field_list(
+        field("groups", &Self::groups),
+        field("include_authorized_operations", &Self::include_authorized_operations, since(3)));
   }
 };
 
@@ -46,9 +47,12 @@ struct DescribeGroupsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(4)),
-                          field("client_id", &Self::client_id), field("client_host", &Self::client_host),
-                          field("member_metadata", &Self::member_metadata), field("member_assignment", &Self::member_assignment));
+        return field_list(field("member_id", &Self::member_id),
+                          field("group_instance_id", &Self::group_instance_id, since(4)),
+                          field("client_id", &Self::client_id),
+                          field("client_host", &Self::client_host),
+                          field("member_metadata", &Self::member_metadata),
+                          field("member_assignment", &Self::member_assignment));
       }
     };
 
@@ -65,10 +69,13 @@ struct DescribeGroupsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(6)),
-                        field("group_id", &Self::group_id), field("group_state", &Self::group_state),
-                        field("protocol_type", &Self::protocol_type), field("protocol_data", &Self::protocol_data),
-                        field("members", &Self::members), field("authorized_operations", &Self::authorized_operations, since(3)));
+      return field_list(
+          field("error_code", &Self::error_code),
+          field("error_message", &Self::error_message, since(6)),
+          field("group_id", &Self::group_id), field("group_state", &Self::group_state),
+          field("protocol_type", &Self::protocol_type),
+          field("protocol_data", &Self::protocol_data), field("members", &Self::members),
+          field("authorized_operations", &Self::authorized_operations, since(3)));
     }
   };
 
@@ -79,7 +86,8 @@ struct DescribeGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("groups", &Self::groups));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+                      field("groups", &Self::groups));
   }
 };
 

@@ -44,17 +44,17 @@ struct ReplicaCompaction {
   std::int64_t clean_end = -1;  // The value is -1 if the topic is not compacted.
   std::int64_t log_end = -1;
   std::int64_t dirty_bytes = 0;  // The number of bytes that a pass could clean now.
-  std::int64_t passes = 0;  // The number of passes since the broker started.
-  std::int8_t percent = -1;  // The progress of the running pass, or -1 if no pass is running.
-  std::string failure;  // The reason why the last pass failed.
+  std::int64_t passes = 0;       // The number of passes since the broker started.
+  std::int8_t percent = -1;      // The progress of the running pass, or -1 if no pass is running.
+  std::string failure;           // The reason why the last pass failed.
 
   bool operator==(const ReplicaCompaction&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("clean_end", &Self::clean_end), field("log_end", &Self::log_end),
-                      field("dirty_bytes", &Self::dirty_bytes), field("passes", &Self::passes), field("percent", &Self::percent),
-                      field("failure", &Self::failure));
+                      field("dirty_bytes", &Self::dirty_bytes), field("passes", &Self::passes),
+                      field("percent", &Self::percent), field("failure", &Self::failure));
   }
 };
 
@@ -76,10 +76,12 @@ struct DescribeLogDirsResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("partition_index", &Self::partition_index), field("partition_size", &Self::partition_size),
-                            field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key),
-                            field("compaction", &Self::compaction, tagged(own_tags, 2)),
-                            field("unrepaired_offset", &Self::unrepaired_offset, tagged(own_tags + 1, 2)));
+          return field_list(
+              field("partition_index", &Self::partition_index),
+              field("partition_size", &Self::partition_size),
+              field("offset_lag", &Self::offset_lag), field("is_future_key", &Self::is_future_key),
+              field("compaction", &Self::compaction, tagged(own_tags, 2)),
+              field("unrepaired_offset", &Self::unrepaired_offset, tagged(own_tags + 1, 2)));
         }
       };
 
@@ -104,8 +106,10 @@ struct DescribeLogDirsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("log_dir", &Self::log_dir), field("topics", &Self::topics),
-                        field("total_bytes", &Self::total_bytes, since(4)), field("usable_bytes", &Self::usable_bytes, since(4)));
+      return field_list(field("error_code", &Self::error_code), field("log_dir", &Self::log_dir),
+                        field("topics", &Self::topics),
+                        field("total_bytes", &Self::total_bytes, since(4)),
+                        field("usable_bytes", &Self::usable_bytes, since(4)));
     }
   };
 
@@ -123,9 +127,11 @@ struct DescribeLogDirsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(3)),
-                      field("results", &Self::results), field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
-                      field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms),
+        field("error_code", &Self::error_code, since(3)), field("results", &Self::results),
+        field("full_log_dirs", &Self::full_log_dirs, tagged(own_tags, 2)),
+        field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)));
   }
 };
 

@@ -25,7 +25,8 @@ struct DescribeProducersRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+      return field_list(field("name", &Self::name),
+                        field("partition_indexes", &Self::partition_indexes));
     }
   };
 
@@ -56,8 +57,10 @@ struct DescribeProducersResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
-                            field("last_sequence", &Self::last_sequence), field("last_timestamp", &Self::last_timestamp),
+          return field_list(field("producer_id", &Self::producer_id),
+                            field("producer_epoch", &Self::producer_epoch),
+                            field("last_sequence", &Self::last_sequence),
+                            field("last_timestamp", &Self::last_timestamp),
                             field("coordinator_epoch", &Self::coordinator_epoch),
                             field("current_txn_start_offset", &Self::current_txn_start_offset));
         }
@@ -72,8 +75,10 @@ struct DescribeProducersResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
-                          field("error_message", &Self::error_message), field("active_producers", &Self::active_producers));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code),
+                          field("error_message", &Self::error_message),
+                          field("active_producers", &Self::active_producers));
       }
     };
 
@@ -95,7 +100,8 @@ struct DescribeProducersResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics));
   }
 };
 

@@ -39,7 +39,8 @@ struct DescribeQuorumRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name),
+                        field("partitions", &Self::partitions));
     }
   };
 
@@ -68,8 +69,10 @@ struct DescribeQuorumResponse {
     template <class Self>
     static constexpr auto fields() {
       return field_list(
-          field("replica_id", &Self::replica_id), field("replica_directory_id", &Self::replica_directory_id, since(2)),
-          field("log_end_offset", &Self::log_end_offset), field("last_fetch_timestamp", &Self::last_fetch_timestamp, since(1)),
+          field("replica_id", &Self::replica_id),
+          field("replica_directory_id", &Self::replica_directory_id, since(2)),
+          field("log_end_offset", &Self::log_end_offset),
+          field("last_fetch_timestamp", &Self::last_fetch_timestamp, since(1)),
           field("last_caught_up_timestamp", &Self::last_caught_up_timestamp, since(1)));
     }
   };
@@ -89,10 +92,13 @@ struct DescribeQuorumResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
-                          field("error_message", &Self::error_message, since(2)), field("leader_id", &Self::leader_id),
-                          field("leader_epoch", &Self::leader_epoch), field("high_watermark", &Self::high_watermark),
-                          field("current_voters", &Self::current_voters), field("observers", &Self::observers));
+        return field_list(
+            field("partition_index", &Self::partition_index),
+            field("error_code", &Self::error_code),
+            field("error_message", &Self::error_message, since(2)),
+            field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch),
+            field("high_watermark", &Self::high_watermark),
+            field("current_voters", &Self::current_voters), field("observers", &Self::observers));
       }
     };
 
@@ -103,7 +109,8 @@ struct DescribeQuorumResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic_name", &Self::topic_name), field("partitions", &Self::partitions));
+      return field_list(field("topic_name", &Self::topic_name),
+                        field("partitions", &Self::partitions));
     }
   };
 
@@ -117,7 +124,8 @@ struct DescribeQuorumResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("name", &Self::name), field("host", &Self::host), field("port", &Self::port));
+        return field_list(field("name", &Self::name), field("host", &Self::host),
+                          field("port", &Self::port));
       }
     };
 
@@ -136,17 +144,21 @@ struct DescribeQuorumResponse {
   std::optional<std::string> error_message;
   std::vector<Topic> topics;
   std::vector<Node> nodes;
-  std::vector<std::int32_t> other_history;  // The nodes that have presented a different history to the leader (a Faultline extension).
-  std::vector<std::int32_t> non_voting_controllers;  // The observers that are listed in controller.quorum.bootstrap.servers (a Faultline extension).
+  /// The nodes that have presented a different history to the leader (a Faultline extension).
+  std::vector<std::int32_t> other_history;
+  /// The observers that are listed in controller.quorum.bootstrap.servers (a Faultline extension).
+  std::vector<std::int32_t> non_voting_controllers;
 
   bool operator==(const DescribeQuorumResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message, since(2)),
-                      field("topics", &Self::topics), field("nodes", &Self::nodes, since(2)),
-                      field("other_history", &Self::other_history, tagged(own_tags, 0)),
-                      field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)));
+    return field_list(
+        field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message, since(2)), field("topics", &Self::topics),
+        field("nodes", &Self::nodes, since(2)),
+        field("other_history", &Self::other_history, tagged(own_tags, 0)),
+        field("non_voting_controllers", &Self::non_voting_controllers, tagged(own_tags + 1, 0)));
   }
 };
 

@@ -26,7 +26,8 @@ struct DescribeTopicPartitionsCursor {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("topic_name", &Self::topic_name), field("partition_index", &Self::partition_index));
+    return field_list(field("topic_name", &Self::topic_name),
+                      field("partition_index", &Self::partition_index));
   }
 };
 
@@ -52,7 +53,8 @@ struct DescribeTopicPartitionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("topics", &Self::topics), field("response_partition_limit", &Self::response_partition_limit),
+    return field_list(field("topics", &Self::topics),
+                      field("response_partition_limit", &Self::response_partition_limit),
                       field("cursor", &Self::cursor));
   }
 };
@@ -76,11 +78,14 @@ struct DescribeTopicPartitionsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("error_code", &Self::error_code), field("partition_index", &Self::partition_index),
-                          field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch),
-                          field("replica_nodes", &Self::replica_nodes), field("isr_nodes", &Self::isr_nodes),
-                          field("eligible_leader_replicas", &Self::eligible_leader_replicas),
-                          field("last_known_elr", &Self::last_known_elr), field("offline_replicas", &Self::offline_replicas));
+        return field_list(
+            field("error_code", &Self::error_code),
+            field("partition_index", &Self::partition_index), field("leader_id", &Self::leader_id),
+            field("leader_epoch", &Self::leader_epoch),
+            field("replica_nodes", &Self::replica_nodes), field("isr_nodes", &Self::isr_nodes),
+            field("eligible_leader_replicas", &Self::eligible_leader_replicas),
+            field("last_known_elr", &Self::last_known_elr),
+            field("offline_replicas", &Self::offline_replicas));
       }
     };
 
@@ -95,8 +100,10 @@ struct DescribeTopicPartitionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("name", &Self::name), field("topic_id", &Self::topic_id),
-                        field("is_internal", &Self::is_internal), field("partitions", &Self::partitions),
+      return field_list(field("error_code", &Self::error_code), field("name", &Self::name),
+                        field("topic_id", &Self::topic_id),
+                        field("is_internal", &Self::is_internal),
+                        field("partitions", &Self::partitions),
                         field("topic_authorized_operations", &Self::topic_authorized_operations));
     }
   };
@@ -109,8 +116,8 @@ struct DescribeTopicPartitionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics),
-                      field("next_cursor", &Self::next_cursor));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics), field("next_cursor", &Self::next_cursor));
   }
 };
 

@@ -54,11 +54,14 @@ struct DescribeTransactionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(
-          field("error_code", &Self::error_code), field("transactional_id", &Self::transactional_id),
-          field("transaction_state", &Self::transaction_state), field("transaction_timeout_ms", &Self::transaction_timeout_ms),
-          field("transaction_start_time_ms", &Self::transaction_start_time_ms), field("producer_id", &Self::producer_id),
-          field("producer_epoch", &Self::producer_epoch), field("topics", &Self::topics));
+      return field_list(field("error_code", &Self::error_code),
+                        field("transactional_id", &Self::transactional_id),
+                        field("transaction_state", &Self::transaction_state),
+                        field("transaction_timeout_ms", &Self::transaction_timeout_ms),
+                        field("transaction_start_time_ms", &Self::transaction_start_time_ms),
+                        field("producer_id", &Self::producer_id),
+                        field("producer_epoch", &Self::producer_epoch),
+                        field("topics", &Self::topics));
     }
   };
 
@@ -69,7 +72,8 @@ struct DescribeTransactionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("transaction_states", &Self::transaction_states));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("transaction_states", &Self::transaction_states));
   }
 };
 

@@ -1,4 +1,5 @@
-// DescribeUserScramCredentials: which users have a SCRAM credential, and with how many iterations (KIP-554).
+// DescribeUserScramCredentials: which users have a SCRAM credential, and with how many iterations
+// (KIP-554).
 #pragma once
 
 #include <cstdint>
@@ -48,7 +49,8 @@ struct DescribeUserScramCredentialsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("mechanism", &Self::mechanism), field("iterations", &Self::iterations));
+      return field_list(field("mechanism", &Self::mechanism),
+                        field("iterations", &Self::iterations));
     }
   };
 
@@ -63,7 +65,8 @@ struct DescribeUserScramCredentialsResponse {
     template <class Self>
     static constexpr auto fields() {
       return field_list(field("user", &Self::user), field("error_code", &Self::error_code),
-                        field("error_message", &Self::error_message), field("credential_infos", &Self::credential_infos));
+                        field("error_message", &Self::error_message),
+                        field("credential_infos", &Self::credential_infos));
     }
   };
 
@@ -76,8 +79,9 @@ struct DescribeUserScramCredentialsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("results", &Self::results));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message), field("results", &Self::results));
   }
 };
 

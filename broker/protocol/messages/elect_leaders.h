@@ -16,7 +16,8 @@ namespace faultline::protocol {
 
 enum class ElectionType : std::int8_t {
   preferred = 0,  // Elects the first replica, if that replica is in the ISR.
-  unclean = 1,  // Elects any live replica if there is no leader. Records that only other replicas have are lost.
+  /// Elects any live replica if there is no leader. Records that only other replicas have are lost.
+  unclean = 1,
 };
 
 struct ElectLeadersRequest {
@@ -42,7 +43,8 @@ struct ElectLeadersRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("election_type", &Self::election_type, since(1)), field("topic_partitions", &Self::topic_partitions),
+    return field_list(field("election_type", &Self::election_type, since(1)),
+                      field("topic_partitions", &Self::topic_partitions),
                       field("timeout_ms", &Self::timeout_ms));
   }
 };
@@ -60,7 +62,8 @@ struct ElectLeadersResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_id", &Self::partition_id), field("error_code", &Self::error_code),
+        return field_list(field("partition_id", &Self::partition_id),
+                          field("error_code", &Self::error_code),
                           field("error_message", &Self::error_message));
       }
     };
@@ -72,20 +75,23 @@ struct ElectLeadersResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic", &Self::topic), field("partition_result", &Self::partition_result));
+      return field_list(field("topic", &Self::topic),
+                        field("partition_result", &Self::partition_result));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   ErrorCode error_code = ErrorCode::none;
   std::vector<Topic> replica_election_results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const ElectLeadersResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(1)),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code, since(1)),
                       field("replica_election_results", &Self::replica_election_results),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 2)));
   }

@@ -24,8 +24,10 @@ struct EndTxnRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
-                      field("producer_epoch", &Self::producer_epoch), field("committed", &Self::committed));
+    return field_list(field("transactional_id", &Self::transactional_id),
+                      field("producer_id", &Self::producer_id),
+                      field("producer_epoch", &Self::producer_epoch),
+                      field("committed", &Self::committed));
   }
 };
 
@@ -41,7 +43,8 @@ struct EndTxnResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("producer_id", &Self::producer_id, since(5)),
                       field("producer_epoch", &Self::producer_epoch, since(5)));
   }

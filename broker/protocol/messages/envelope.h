@@ -1,5 +1,5 @@
-// Envelope: a broker forwards a client's request to the controller, with the client's principal and address (KIP-590).
-// docs/internals/formats/wire.md says what the fields hold.
+// Envelope: a broker forwards a client's request to the controller, with the client's principal and
+// address (KIP-590). docs/internals/formats/wire.md says what the fields hold.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,8 @@ struct EnvelopeRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("request_data", &Self::request_data), field("request_principal", &Self::request_principal),
+    return field_list(field("request_data", &Self::request_data),
+                      field("request_principal", &Self::request_principal),
                       field("client_host_address", &Self::client_host_address));
   }
 };
@@ -38,7 +39,8 @@ struct EnvelopeResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("response_data", &Self::response_data), field("error_code", &Self::error_code));
+    return field_list(field("response_data", &Self::response_data),
+                      field("error_code", &Self::error_code));
   }
 };
 

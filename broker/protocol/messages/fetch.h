@@ -29,7 +29,8 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("replica_id", &Self::replica_id), field("replica_epoch", &Self::replica_epoch));
+      return field_list(field("replica_id", &Self::replica_id),
+                        field("replica_epoch", &Self::replica_epoch));
     }
   };
 
@@ -42,19 +43,21 @@ struct FetchRequest {
       std::int64_t log_start_offset = -1;
       std::int32_t partition_max_bytes = 0;
       Uuid replica_directory_id;
-      std::int64_t high_watermark = INT64_MAX;  // Kafka's quorum uses this field (KIP-1166). The replicas of topics do not send it.
+      // Kafka's quorum uses this field (KIP-1166). The replicas of topics do not send it.
+      std::int64_t high_watermark = INT64_MAX;
 
       bool operator==(const Partition&) const = default;
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(
-            field("partition", &Self::partition), field("current_leader_epoch", &Self::current_leader_epoch, since(9)),
-            field("fetch_offset", &Self::fetch_offset), field("last_fetched_epoch", &Self::last_fetched_epoch, since(12)),
-            field("log_start_offset", &Self::log_start_offset, since(5)),
-            field("partition_max_bytes", &Self::partition_max_bytes),
-            field("replica_directory_id", &Self::replica_directory_id, tagged(0, 17)),
-            field("high_watermark", &Self::high_watermark, tagged(1, 18)));
+        return field_list(field("partition", &Self::partition),
+                          field("current_leader_epoch", &Self::current_leader_epoch, since(9)),
+                          field("fetch_offset", &Self::fetch_offset),
+                          field("last_fetched_epoch", &Self::last_fetched_epoch, since(12)),
+                          field("log_start_offset", &Self::log_start_offset, since(5)),
+                          field("partition_max_bytes", &Self::partition_max_bytes),
+                          field("replica_directory_id", &Self::replica_directory_id, tagged(0, 17)),
+                          field("high_watermark", &Self::high_watermark, tagged(1, 18)));
       }
     };
 
@@ -66,7 +69,8 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)),
+                        field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -80,7 +84,8 @@ struct FetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)),
+                        field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -118,13 +123,17 @@ struct FetchRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("cluster_id", &Self::cluster_id, tagged(0, 12)), field("replica_id", &Self::replica_id, until(14)),
-                      field("replica_state", &Self::replica_state, tagged(1, 15)), field("max_wait_ms", &Self::max_wait_ms),
-                      field("min_bytes", &Self::min_bytes), field("max_bytes", &Self::max_bytes),
-                      field("isolation_level", &Self::isolation_level), field("session_id", &Self::session_id, since(7)),
-                      field("session_epoch", &Self::session_epoch, since(7)), field("topics", &Self::topics),
-                      field("forgotten_topics_data", &Self::forgotten_topics_data, since(7)),
-                      field("rack_id", &Self::rack_id, since(11)), field("unwritable", &Self::unwritable, tagged(own_tags, 15)));
+    return field_list(
+        field("cluster_id", &Self::cluster_id, tagged(0, 12)),
+        field("replica_id", &Self::replica_id, until(14)),
+        field("replica_state", &Self::replica_state, tagged(1, 15)),
+        field("max_wait_ms", &Self::max_wait_ms), field("min_bytes", &Self::min_bytes),
+        field("max_bytes", &Self::max_bytes), field("isolation_level", &Self::isolation_level),
+        field("session_id", &Self::session_id, since(7)),
+        field("session_epoch", &Self::session_epoch, since(7)), field("topics", &Self::topics),
+        field("forgotten_topics_data", &Self::forgotten_topics_data, since(7)),
+        field("rack_id", &Self::rack_id, since(11)),
+        field("unwritable", &Self::unwritable, tagged(own_tags, 15)));
   }
 };
 
@@ -153,7 +162,8 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
+          return field_list(field("leader_id", &Self::leader_id),
+                            field("leader_epoch", &Self::leader_epoch));
         }
       };
 
@@ -177,7 +187,8 @@ struct FetchResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("producer_id", &Self::producer_id), field("first_offset", &Self::first_offset));
+          return field_list(field("producer_id", &Self::producer_id),
+                            field("first_offset", &Self::first_offset));
         }
       };
 
@@ -197,14 +208,17 @@ struct FetchResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(
-            field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
-            field("high_watermark", &Self::high_watermark), field("last_stable_offset", &Self::last_stable_offset),
-            field("log_start_offset", &Self::log_start_offset, since(5)),
-            field("diverging_epoch", &Self::diverging_epoch, tagged(0, 12)),
-            field("current_leader", &Self::current_leader, tagged(1, 12)),
-            field("snapshot_id", &Self::snapshot_id, tagged(2, 12)), field("aborted_transactions", &Self::aborted_transactions),
-            field("preferred_read_replica", &Self::preferred_read_replica, since(11)), field("records", &Self::records));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code),
+                          field("high_watermark", &Self::high_watermark),
+                          field("last_stable_offset", &Self::last_stable_offset),
+                          field("log_start_offset", &Self::log_start_offset, since(5)),
+                          field("diverging_epoch", &Self::diverging_epoch, tagged(0, 12)),
+                          field("current_leader", &Self::current_leader, tagged(1, 12)),
+                          field("snapshot_id", &Self::snapshot_id, tagged(2, 12)),
+                          field("aborted_transactions", &Self::aborted_transactions),
+                          field("preferred_read_replica", &Self::preferred_read_replica, since(11)),
+                          field("records", &Self::records));
       }
     };
 
@@ -216,7 +230,8 @@ struct FetchResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic", &Self::topic, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("topic", &Self::topic, until(12)),
+                        field("topic_id", &Self::topic_id, since(13)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -231,8 +246,8 @@ struct FetchResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
-                        field("rack", &Self::rack));
+      return field_list(field("node_id", &Self::node_id), field("host", &Self::host),
+                        field("port", &Self::port), field("rack", &Self::rack));
     }
   };
 
@@ -246,8 +261,10 @@ struct FetchResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code, since(7)),
-                      field("session_id", &Self::session_id, since(7)), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code, since(7)),
+                      field("session_id", &Self::session_id, since(7)),
+                      field("responses", &Self::responses),
                       field("node_endpoints", &Self::node_endpoints, tagged(0, 16)));
   }
 };

@@ -25,7 +25,8 @@ struct FindCoordinatorRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("key", &Self::key, until(3)), field("key_type", &Self::key_type, since(1)),
+    return field_list(field("key", &Self::key, until(3)),
+                      field("key_type", &Self::key_type, since(1)),
                       field("coordinator_keys", &Self::coordinator_keys, since(4)));
   }
 };
@@ -45,8 +46,9 @@ struct FindCoordinatorResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("key", &Self::key), field("node_id", &Self::node_id), field("host", &Self::host),
-                        field("port", &Self::port), field("error_code", &Self::error_code),
+      return field_list(field("key", &Self::key), field("node_id", &Self::node_id),
+                        field("host", &Self::host), field("port", &Self::port),
+                        field("error_code", &Self::error_code),
                         field("error_message", &Self::error_message));
     }
   };
@@ -66,8 +68,9 @@ struct FindCoordinatorResponse {
     return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
                       field("error_code", &Self::error_code, until(3)),
                       field("error_message", &Self::error_message, since(1), until(3)),
-                      field("node_id", &Self::node_id, until(3)), field("host", &Self::host, until(3)),
-                      field("port", &Self::port, until(3)), field("coordinators", &Self::coordinators, since(4)));
+                      field("node_id", &Self::node_id, until(3)),
+                      field("host", &Self::host, until(3)), field("port", &Self::port, until(3)),
+                      field("coordinators", &Self::coordinators, since(4)));
   }
 };
 

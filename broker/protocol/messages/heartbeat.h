@@ -24,8 +24,10 @@ struct HeartbeatRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
-                      field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(3)));
+    return field_list(field("group_id", &Self::group_id),
+                      field("generation_id", &Self::generation_id),
+                      field("member_id", &Self::member_id),
+                      field("group_instance_id", &Self::group_instance_id, since(3)));
   }
 };
 
@@ -39,7 +41,8 @@ struct HeartbeatResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+                      field("error_code", &Self::error_code));
   }
 };
 

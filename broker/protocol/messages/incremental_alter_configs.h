@@ -1,4 +1,5 @@
-// IncrementalAlterConfigs: sets (0), deletes (1), appends to (2) or subtracts from (3) single settings (KIP-339).
+// IncrementalAlterConfigs: sets (0), deletes (1), appends to (2) or subtracts from (3) single
+// settings (KIP-339).
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,8 @@ struct IncrementalAlterConfigsRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("name", &Self::name), field("config_operation", &Self::config_operation),
+        return field_list(field("name", &Self::name),
+                          field("config_operation", &Self::config_operation),
                           field("value", &Self::value));
       }
     };
@@ -42,7 +44,8 @@ struct IncrementalAlterConfigsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name),
+      return field_list(field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name),
                         field("configs", &Self::configs));
     }
   };
@@ -54,7 +57,8 @@ struct IncrementalAlterConfigsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("resources", &Self::resources), field("validate_only", &Self::validate_only));
+    return field_list(field("resources", &Self::resources),
+                      field("validate_only", &Self::validate_only));
   }
 };
 
@@ -71,20 +75,24 @@ struct IncrementalAlterConfigsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                        field("resource_type", &Self::resource_type), field("resource_name", &Self::resource_name));
+      return field_list(field("error_code", &Self::error_code),
+                        field("error_message", &Self::error_message),
+                        field("resource_type", &Self::resource_type),
+                        field("resource_name", &Self::resource_name));
     }
   };
 
   std::int32_t throttle_time_ms = 0;
   std::vector<Resource> responses;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const IncrementalAlterConfigsResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("responses", &Self::responses),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("responses", &Self::responses),
                       field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 1)));
   }
 };

@@ -25,9 +25,10 @@ struct InitProducerIdRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(
-        field("transactional_id", &Self::transactional_id), field("transaction_timeout_ms", &Self::transaction_timeout_ms),
-        field("producer_id", &Self::producer_id, since(3)), field("producer_epoch", &Self::producer_epoch, since(3)));
+    return field_list(field("transactional_id", &Self::transactional_id),
+                      field("transaction_timeout_ms", &Self::transaction_timeout_ms),
+                      field("producer_id", &Self::producer_id, since(3)),
+                      field("producer_epoch", &Self::producer_epoch, since(3)));
   }
 };
 
@@ -43,8 +44,9 @@ struct InitProducerIdResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch));
   }
 };
 

@@ -1,4 +1,5 @@
-// JoinGroup: a member enters a classic group. The response is held back until all members have joined the new generation.
+// JoinGroup: a member enters a classic group. The response is held back until all members have
+// joined the new generation.
 #pragma once
 
 #include <cstdint>
@@ -42,11 +43,13 @@ struct JoinGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("group_id", &Self::group_id), field("session_timeout_ms", &Self::session_timeout_ms),
-                      field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, since(1)), field("member_id", &Self::member_id),
-                      field("group_instance_id", &Self::group_instance_id, since(5)),
-                      field("protocol_type", &Self::protocol_type), field("protocols", &Self::protocols),
-                      field("reason", &Self::reason, since(8)));
+    return field_list(
+        field("group_id", &Self::group_id), field("session_timeout_ms", &Self::session_timeout_ms),
+        field("rebalance_timeout_ms", &Self::rebalance_timeout_ms, since(1)),
+        field("member_id", &Self::member_id),
+        field("group_instance_id", &Self::group_instance_id, since(5)),
+        field("protocol_type", &Self::protocol_type), field("protocols", &Self::protocols),
+        field("reason", &Self::reason, since(8)));
   }
 };
 
@@ -62,7 +65,8 @@ struct JoinGroupResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(5)),
+      return field_list(field("member_id", &Self::member_id),
+                        field("group_instance_id", &Self::group_instance_id, since(5)),
                         field("metadata", &Self::metadata));
     }
   };
@@ -81,11 +85,13 @@ struct JoinGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("error_code", &Self::error_code),
-                      field("generation_id", &Self::generation_id), field("protocol_type", &Self::protocol_type, since(7)),
-                      field("protocol_name", &Self::protocol_name, nullable(7)), field("leader", &Self::leader),
-                      field("skip_assignment", &Self::skip_assignment, since(9)), field("member_id", &Self::member_id),
-                      field("members", &Self::members));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms, since(2)),
+        field("error_code", &Self::error_code), field("generation_id", &Self::generation_id),
+        field("protocol_type", &Self::protocol_type, since(7)),
+        field("protocol_name", &Self::protocol_name, nullable(7)), field("leader", &Self::leader),
+        field("skip_assignment", &Self::skip_assignment, since(9)),
+        field("member_id", &Self::member_id), field("members", &Self::members));
   }
 };
 

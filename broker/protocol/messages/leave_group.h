@@ -1,4 +1,5 @@
-// LeaveGroup: members leave a classic group. From version 3 on an administrator can remove static members with it (KIP-345).
+// LeaveGroup: members leave a classic group. From version 3 on an administrator can remove static
+// members with it (KIP-345).
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,8 @@ struct LeaveGroupRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
+      return field_list(field("member_id", &Self::member_id),
+                        field("group_instance_id", &Self::group_instance_id),
                         field("reason", &Self::reason, since(5)));
     }
   };
@@ -38,7 +40,8 @@ struct LeaveGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("group_id", &Self::group_id), field("member_id", &Self::member_id, until(2)),
+    return field_list(field("group_id", &Self::group_id),
+                      field("member_id", &Self::member_id, until(2)),
                       field("members", &Self::members, since(3)));
   }
 };
@@ -55,7 +58,8 @@ struct LeaveGroupResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id),
+      return field_list(field("member_id", &Self::member_id),
+                        field("group_instance_id", &Self::group_instance_id),
                         field("error_code", &Self::error_code));
     }
   };
@@ -68,7 +72,8 @@ struct LeaveGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+                      field("error_code", &Self::error_code),
                       field("members", &Self::members, since(3)));
   }
 };

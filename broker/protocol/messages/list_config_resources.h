@@ -37,7 +37,8 @@ struct ListConfigResourcesResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("resource_name", &Self::resource_name), field("resource_type", &Self::resource_type));
+      return field_list(field("resource_name", &Self::resource_name),
+                        field("resource_type", &Self::resource_type));
     }
   };
 
@@ -49,7 +50,8 @@ struct ListConfigResourcesResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("config_resources", &Self::config_resources));
   }
 };

@@ -41,8 +41,10 @@ struct ListGroupsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("group_id", &Self::group_id), field("protocol_type", &Self::protocol_type),
-                        field("group_state", &Self::group_state, since(4)), field("group_type", &Self::group_type, since(5)));
+      return field_list(field("group_id", &Self::group_id),
+                        field("protocol_type", &Self::protocol_type),
+                        field("group_state", &Self::group_state, since(4)),
+                        field("group_type", &Self::group_type, since(5)));
     }
   };
 
@@ -54,8 +56,8 @@ struct ListGroupsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
-                      field("groups", &Self::groups));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+                      field("error_code", &Self::error_code), field("groups", &Self::groups));
   }
 };
 

@@ -54,8 +54,10 @@ struct ListOffsetsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("replica_id", &Self::replica_id), field("isolation_level", &Self::isolation_level, since(2)),
-                      field("topics", &Self::topics), field("timeout_ms", &Self::timeout_ms, since(10)));
+    return field_list(field("replica_id", &Self::replica_id),
+                      field("isolation_level", &Self::isolation_level, since(2)),
+                      field("topics", &Self::topics),
+                      field("timeout_ms", &Self::timeout_ms, since(10)));
   }
 };
 
@@ -74,7 +76,8 @@ struct ListOffsetsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code),
                           field("timestamp", &Self::timestamp), field("offset", &Self::offset),
                           field("leader_epoch", &Self::leader_epoch, since(4)));
       }
@@ -98,7 +101,8 @@ struct ListOffsetsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(2)), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(2)),
+                      field("topics", &Self::topics));
   }
 };
 

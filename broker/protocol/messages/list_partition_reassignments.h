@@ -25,7 +25,8 @@ struct ListPartitionReassignmentsRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+      return field_list(field("name", &Self::name),
+                        field("partition_indexes", &Self::partition_indexes));
     }
   };
 
@@ -54,8 +55,10 @@ struct ListPartitionReassignmentsResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("replicas", &Self::replicas),
-                          field("adding_replicas", &Self::adding_replicas), field("removing_replicas", &Self::removing_replicas));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("replicas", &Self::replicas),
+                          field("adding_replicas", &Self::adding_replicas),
+                          field("removing_replicas", &Self::removing_replicas));
       }
     };
 
@@ -79,7 +82,8 @@ struct ListPartitionReassignmentsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message), field("topics", &Self::topics));
   }
 };

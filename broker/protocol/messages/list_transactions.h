@@ -26,7 +26,8 @@ struct ListTransactionsRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("state_filters", &Self::state_filters), field("producer_id_filters", &Self::producer_id_filters),
+    return field_list(field("state_filters", &Self::state_filters),
+                      field("producer_id_filters", &Self::producer_id_filters),
                       field("duration_filter", &Self::duration_filter, since(1)),
                       field("transactional_id_pattern", &Self::transactional_id_pattern, since(2)));
   }
@@ -44,7 +45,8 @@ struct ListTransactionsResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("transactional_id", &Self::transactional_id), field("producer_id", &Self::producer_id),
+      return field_list(field("transactional_id", &Self::transactional_id),
+                        field("producer_id", &Self::producer_id),
                         field("transaction_state", &Self::transaction_state));
     }
   };
@@ -58,7 +60,8 @@ struct ListTransactionsResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("unknown_state_filters", &Self::unknown_state_filters),
                       field("transaction_states", &Self::transaction_states));
   }

@@ -26,7 +26,8 @@ struct MetadataRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("topic_id", &Self::topic_id, since(10)), field("name", &Self::name, nullable(10)));
+      return field_list(field("topic_id", &Self::topic_id, since(10)),
+                        field("name", &Self::name, nullable(10)));
     }
   };
 
@@ -42,8 +43,10 @@ struct MetadataRequest {
     return field_list(
         field("topics", &Self::topics, nullable(1)),
         field("allow_auto_topic_creation", &Self::allow_auto_topic_creation, since(4)),
-        field("include_cluster_authorized_operations", &Self::include_cluster_authorized_operations, since(8), until(10)),
-        field("include_topic_authorized_operations", &Self::include_topic_authorized_operations, since(8)));
+        field("include_cluster_authorized_operations", &Self::include_cluster_authorized_operations,
+              since(8), until(10)),
+        field("include_topic_authorized_operations", &Self::include_topic_authorized_operations,
+              since(8)));
   }
 };
 
@@ -60,8 +63,8 @@ struct MetadataResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
-                        field("rack", &Self::rack, since(1)));
+      return field_list(field("node_id", &Self::node_id), field("host", &Self::host),
+                        field("port", &Self::port), field("rack", &Self::rack, since(1)));
     }
   };
 
@@ -79,10 +82,12 @@ struct MetadataResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("error_code", &Self::error_code), field("partition_index", &Self::partition_index),
-                          field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch, since(7)),
-                          field("replica_nodes", &Self::replica_nodes), field("isr_nodes", &Self::isr_nodes),
-                          field("offline_replicas", &Self::offline_replicas, since(5)));
+        return field_list(
+            field("error_code", &Self::error_code),
+            field("partition_index", &Self::partition_index), field("leader_id", &Self::leader_id),
+            field("leader_epoch", &Self::leader_epoch, since(7)),
+            field("replica_nodes", &Self::replica_nodes), field("isr_nodes", &Self::isr_nodes),
+            field("offline_replicas", &Self::offline_replicas, since(5)));
       }
     };
 
@@ -97,10 +102,12 @@ struct MetadataResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("error_code", &Self::error_code), field("name", &Self::name, nullable(12)),
-                        field("topic_id", &Self::topic_id, since(10)), field("is_internal", &Self::is_internal, since(1)),
-                        field("partitions", &Self::partitions),
-                        field("topic_authorized_operations", &Self::topic_authorized_operations, since(8)));
+      return field_list(
+          field("error_code", &Self::error_code), field("name", &Self::name, nullable(12)),
+          field("topic_id", &Self::topic_id, since(10)),
+          field("is_internal", &Self::is_internal, since(1)),
+          field("partitions", &Self::partitions),
+          field("topic_authorized_operations", &Self::topic_authorized_operations, since(8)));
     }
   };
 
@@ -116,11 +123,13 @@ struct MetadataResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("brokers", &Self::brokers),
-                      field("cluster_id", &Self::cluster_id, since(2)), field("controller_id", &Self::controller_id, since(1)),
-                      field("topics", &Self::topics),
-                      field("cluster_authorized_operations", &Self::cluster_authorized_operations, since(8), until(10)),
-                      field("error_code", &Self::error_code, since(13)));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms, since(3)),
+        field("brokers", &Self::brokers), field("cluster_id", &Self::cluster_id, since(2)),
+        field("controller_id", &Self::controller_id, since(1)), field("topics", &Self::topics),
+        field("cluster_authorized_operations", &Self::cluster_authorized_operations, since(8),
+              until(10)),
+        field("error_code", &Self::error_code, since(13)));
   }
 };
 

@@ -1,5 +1,5 @@
-// OffsetCommit: a group stores the offsets from which its members go on reading. Version 9 is for members of KIP-848 groups.
-// Version 10 names topics by their ids.
+// OffsetCommit: a group stores the offsets from which its members go on reading. Version 9 is for
+// members of KIP-848 groups. Version 10 names topics by their ids.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,8 @@ struct OffsetCommitRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("committed_offset", &Self::committed_offset),
                           field("committed_leader_epoch", &Self::committed_leader_epoch, since(6)),
                           field("committed_metadata", &Self::committed_metadata));
       }
@@ -44,7 +45,8 @@ struct OffsetCommitRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)),
+                        field("topic_id", &Self::topic_id, since(10)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -62,8 +64,10 @@ struct OffsetCommitRequest {
   static constexpr auto fields() {
     return field_list(field("group_id", &Self::group_id),
                       field("generation_id_or_member_epoch", &Self::generation_id_or_member_epoch),
-                      field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(7)),
-                      field("retention_time_ms", &Self::retention_time_ms, until(4)), field("topics", &Self::topics));
+                      field("member_id", &Self::member_id),
+                      field("group_instance_id", &Self::group_instance_id, since(7)),
+                      field("retention_time_ms", &Self::retention_time_ms, until(4)),
+                      field("topics", &Self::topics));
   }
 };
 
@@ -79,7 +83,8 @@ struct OffsetCommitResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code));
       }
     };
 
@@ -91,7 +96,8 @@ struct OffsetCommitResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)),
+                        field("topic_id", &Self::topic_id, since(10)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -103,7 +109,8 @@ struct OffsetCommitResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)),
+                      field("topics", &Self::topics));
   }
 };
 

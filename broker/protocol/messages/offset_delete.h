@@ -62,7 +62,8 @@ struct OffsetDeleteResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code));
       }
     };
 
@@ -85,7 +86,8 @@ struct OffsetDeleteResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("error_code", &Self::error_code), field("throttle_time_ms", &Self::throttle_time_ms),
+    return field_list(field("error_code", &Self::error_code),
+                      field("throttle_time_ms", &Self::throttle_time_ms),
                       field("topics", &Self::topics));
   }
 };

@@ -28,7 +28,8 @@ struct OffsetFetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)),
+                        field("topic_id", &Self::topic_id, since(10)),
                         field("partition_indexes", &Self::partition_indexes));
     }
   };
@@ -43,8 +44,9 @@ struct OffsetFetchRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("group_id", &Self::group_id), field("member_id", &Self::member_id, since(9)),
-                        field("member_epoch", &Self::member_epoch, since(9)), field("topics", &Self::topics));
+      return field_list(
+          field("group_id", &Self::group_id), field("member_id", &Self::member_id, since(9)),
+          field("member_epoch", &Self::member_epoch, since(9)), field("topics", &Self::topics));
     }
   };
 
@@ -57,8 +59,10 @@ struct OffsetFetchRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("group_id", &Self::group_id, until(7)), field("topics", &Self::topics, until(7), nullable(2)),
-                      field("groups", &Self::groups, since(8)), field("require_stable", &Self::require_stable, since(7)));
+    return field_list(field("group_id", &Self::group_id, until(7)),
+                      field("topics", &Self::topics, until(7), nullable(2)),
+                      field("groups", &Self::groups, since(8)),
+                      field("require_stable", &Self::require_stable, since(7)));
   }
 };
 
@@ -77,9 +81,11 @@ struct OffsetFetchResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("committed_offset", &Self::committed_offset),
                           field("committed_leader_epoch", &Self::committed_leader_epoch, since(5)),
-                          field("metadata", &Self::metadata), field("error_code", &Self::error_code));
+                          field("metadata", &Self::metadata),
+                          field("error_code", &Self::error_code));
       }
     };
 
@@ -91,7 +97,8 @@ struct OffsetFetchResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(9)), field("topic_id", &Self::topic_id, since(10)),
+      return field_list(field("name", &Self::name, until(9)),
+                        field("topic_id", &Self::topic_id, since(10)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -119,8 +126,10 @@ struct OffsetFetchResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)), field("topics", &Self::topics, until(7)),
-                      field("error_code", &Self::error_code, since(2), until(7)), field("groups", &Self::groups, since(8)));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(3)),
+                      field("topics", &Self::topics, until(7)),
+                      field("error_code", &Self::error_code, since(2), until(7)),
+                      field("groups", &Self::groups, since(8)));
   }
 };
 

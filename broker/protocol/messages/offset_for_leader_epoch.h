@@ -26,7 +26,8 @@ struct OffsetForLeaderEpochRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition", &Self::partition), field("current_leader_epoch", &Self::current_leader_epoch),
+        return field_list(field("partition", &Self::partition),
+                          field("current_leader_epoch", &Self::current_leader_epoch),
                           field("leader_epoch", &Self::leader_epoch));
       }
     };
@@ -49,7 +50,8 @@ struct OffsetForLeaderEpochRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("replica_id", &Self::replica_id, since(3)), field("topics", &Self::topics));
+    return field_list(field("replica_id", &Self::replica_id, since(3)),
+                      field("topics", &Self::topics));
   }
 };
 
@@ -67,8 +69,9 @@ struct OffsetForLeaderEpochResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("error_code", &Self::error_code), field("partition", &Self::partition),
-                          field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset));
+        return field_list(
+            field("error_code", &Self::error_code), field("partition", &Self::partition),
+            field("leader_epoch", &Self::leader_epoch), field("end_offset", &Self::end_offset));
       }
     };
 
@@ -90,7 +93,8 @@ struct OffsetForLeaderEpochResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics));
   }
 };
 

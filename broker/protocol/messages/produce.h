@@ -44,7 +44,8 @@ struct ProduceRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("name", &Self::name, until(12)),
+                        field("topic_id", &Self::topic_id, since(13)),
                         field("partition_data", &Self::partition_data));
     }
   };
@@ -58,8 +59,9 @@ struct ProduceRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("transactional_id", &Self::transactional_id), field("acks", &Self::acks),
-                      field("timeout_ms", &Self::timeout_ms), field("topic_data", &Self::topic_data));
+    return field_list(field("transactional_id", &Self::transactional_id),
+                      field("acks", &Self::acks), field("timeout_ms", &Self::timeout_ms),
+                      field("topic_data", &Self::topic_data));
   }
 };
 
@@ -89,7 +91,8 @@ struct ProduceResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("leader_id", &Self::leader_id), field("leader_epoch", &Self::leader_epoch));
+          return field_list(field("leader_id", &Self::leader_id),
+                            field("leader_epoch", &Self::leader_epoch));
         }
       };
 
@@ -106,11 +109,13 @@ struct ProduceResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(
-            field("index", &Self::index), field("error_code", &Self::error_code), field("base_offset", &Self::base_offset),
-            field("log_append_time_ms", &Self::log_append_time_ms), field("log_start_offset", &Self::log_start_offset, since(5)),
-            field("record_errors", &Self::record_errors, since(8)), field("error_message", &Self::error_message, since(8)),
-            field("current_leader", &Self::current_leader, tagged(0, 10)));
+        return field_list(field("index", &Self::index), field("error_code", &Self::error_code),
+                          field("base_offset", &Self::base_offset),
+                          field("log_append_time_ms", &Self::log_append_time_ms),
+                          field("log_start_offset", &Self::log_start_offset, since(5)),
+                          field("record_errors", &Self::record_errors, since(8)),
+                          field("error_message", &Self::error_message, since(8)),
+                          field("current_leader", &Self::current_leader, tagged(0, 10)));
       }
     };
 
@@ -122,7 +127,8 @@ struct ProduceResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(12)), field("topic_id", &Self::topic_id, since(13)),
+      return field_list(field("name", &Self::name, until(12)),
+                        field("topic_id", &Self::topic_id, since(13)),
                         field("partition_responses", &Self::partition_responses));
     }
   };
@@ -137,8 +143,8 @@ struct ProduceResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("node_id", &Self::node_id), field("host", &Self::host), field("port", &Self::port),
-                        field("rack", &Self::rack));
+      return field_list(field("node_id", &Self::node_id), field("host", &Self::host),
+                        field("port", &Self::port), field("rack", &Self::rack));
     }
   };
 
@@ -150,7 +156,8 @@ struct ProduceResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("responses", &Self::responses), field("throttle_time_ms", &Self::throttle_time_ms),
+    return field_list(field("responses", &Self::responses),
+                      field("throttle_time_ms", &Self::throttle_time_ms),
                       field("node_endpoints", &Self::node_endpoints, tagged(0, 10)));
   }
 };

@@ -41,7 +41,8 @@ struct RemoveRaftVoterResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("error_code", &Self::error_code),
                       field("error_message", &Self::error_message));
   }
 };

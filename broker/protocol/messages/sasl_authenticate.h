@@ -32,14 +32,17 @@ struct SaslAuthenticateResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   Blob auth_bytes;
-  std::int64_t session_lifetime_ms = 0;  // The client logs in again before this lifetime ends (KIP-368). The value 0 means no limit.
+  /// The client logs in again before this lifetime ends (KIP-368). The value 0 means no limit.
+  std::int64_t session_lifetime_ms = 0;
 
   bool operator==(const SaslAuthenticateResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("error_code", &Self::error_code), field("error_message", &Self::error_message),
-                      field("auth_bytes", &Self::auth_bytes), field("session_lifetime_ms", &Self::session_lifetime_ms, since(1)));
+    return field_list(field("error_code", &Self::error_code),
+                      field("error_message", &Self::error_message),
+                      field("auth_bytes", &Self::auth_bytes),
+                      field("session_lifetime_ms", &Self::session_lifetime_ms, since(1)));
   }
 };
 

@@ -35,7 +35,8 @@ struct SaslHandshakeResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("error_code", &Self::error_code), field("mechanisms", &Self::mechanisms));
+    return field_list(field("error_code", &Self::error_code),
+                      field("mechanisms", &Self::mechanisms));
   }
 };
 

@@ -26,7 +26,8 @@ struct SyncGroupRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("member_id", &Self::member_id), field("assignment", &Self::assignment));
+      return field_list(field("member_id", &Self::member_id),
+                        field("assignment", &Self::assignment));
     }
   };
 
@@ -42,10 +43,13 @@ struct SyncGroupRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("group_id", &Self::group_id), field("generation_id", &Self::generation_id),
-                      field("member_id", &Self::member_id), field("group_instance_id", &Self::group_instance_id, since(3)),
+    return field_list(field("group_id", &Self::group_id),
+                      field("generation_id", &Self::generation_id),
+                      field("member_id", &Self::member_id),
+                      field("group_instance_id", &Self::group_instance_id, since(3)),
                       field("protocol_type", &Self::protocol_type, since(5)),
-                      field("protocol_name", &Self::protocol_name, since(5)), field("assignments", &Self::assignments));
+                      field("protocol_name", &Self::protocol_name, since(5)),
+                      field("assignments", &Self::assignments));
   }
 };
 
@@ -62,9 +66,11 @@ struct SyncGroupResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)), field("error_code", &Self::error_code),
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms, since(1)),
+                      field("error_code", &Self::error_code),
                       field("protocol_type", &Self::protocol_type, since(5)),
-                      field("protocol_name", &Self::protocol_name, since(5)), field("assignment", &Self::assignment));
+                      field("protocol_name", &Self::protocol_name, since(5)),
+                      field("assignment", &Self::assignment));
   }
 };
 

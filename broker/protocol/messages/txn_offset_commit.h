@@ -31,7 +31,8 @@ struct TxnOffsetCommitRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("committed_offset", &Self::committed_offset),
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("committed_offset", &Self::committed_offset),
                           field("committed_leader_epoch", &Self::committed_leader_epoch, since(2)),
                           field("committed_metadata", &Self::committed_metadata));
       }
@@ -45,7 +46,8 @@ struct TxnOffsetCommitRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+      return field_list(field("name", &Self::name, until(5)),
+                        field("topic_id", &Self::topic_id, since(6)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -63,11 +65,13 @@ struct TxnOffsetCommitRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("transactional_id", &Self::transactional_id), field("group_id", &Self::group_id),
-                      field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
-                      field("generation_id_or_member_epoch", &Self::generation_id_or_member_epoch, since(3)),
-                      field("member_id", &Self::member_id, since(3)),
-                      field("group_instance_id", &Self::group_instance_id, since(3)), field("topics", &Self::topics));
+    return field_list(
+        field("transactional_id", &Self::transactional_id), field("group_id", &Self::group_id),
+        field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+        field("generation_id_or_member_epoch", &Self::generation_id_or_member_epoch, since(3)),
+        field("member_id", &Self::member_id, since(3)),
+        field("group_instance_id", &Self::group_instance_id, since(3)),
+        field("topics", &Self::topics));
   }
 };
 
@@ -83,7 +87,8 @@ struct TxnOffsetCommitResponse {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+        return field_list(field("partition_index", &Self::partition_index),
+                          field("error_code", &Self::error_code));
       }
     };
 
@@ -95,7 +100,8 @@ struct TxnOffsetCommitResponse {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("name", &Self::name, until(5)), field("topic_id", &Self::topic_id, since(6)),
+      return field_list(field("name", &Self::name, until(5)),
+                        field("topic_id", &Self::topic_id, since(6)),
                         field("partitions", &Self::partitions));
     }
   };
@@ -107,7 +113,8 @@ struct TxnOffsetCommitResponse {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("topics", &Self::topics));
+    return field_list(field("throttle_time_ms", &Self::throttle_time_ms),
+                      field("topics", &Self::topics));
   }
 };
 

@@ -1,5 +1,6 @@
-// UpdateFeatures: moves the levels that the cluster has agreed on for features, all of a request or none (KIP-584, KIP-778). From
-// version 2 there is one error for the whole request instead of one for each feature.
+// UpdateFeatures: moves the levels that the cluster has agreed on for features, all of a request or
+// none (KIP-584, KIP-778). From version 2 there is one error for the whole request instead of one
+// for each feature.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +36,8 @@ struct UpdateFeaturesRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("feature", &Self::feature), field("max_version_level", &Self::max_version_level),
+      return field_list(field("feature", &Self::feature),
+                        field("max_version_level", &Self::max_version_level),
                         field("allow_downgrade", &Self::allow_downgrade, until(0)),
                         field("upgrade_type", &Self::upgrade_type, since(1)));
     }
@@ -49,7 +51,8 @@ struct UpdateFeaturesRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("timeout_ms", &Self::timeout_ms), field("feature_updates", &Self::feature_updates),
+    return field_list(field("timeout_ms", &Self::timeout_ms),
+                      field("feature_updates", &Self::feature_updates),
                       field("validate_only", &Self::validate_only, since(1)));
   }
 };
@@ -75,15 +78,17 @@ struct UpdateFeaturesResponse {
   ErrorCode error_code = ErrorCode::none;
   std::optional<std::string> error_message;
   std::vector<FeatureResult> results;
-  std::int64_t metadata_applied = -1;  // A Faultline extension (see docs/internals/formats/wire.md).
+  /// A Faultline extension (see docs/internals/formats/wire.md).
+  std::int64_t metadata_applied = -1;
 
   bool operator==(const UpdateFeaturesResponse&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
-                      field("error_message", &Self::error_message), field("results", &Self::results, until(1)),
-                      field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
+    return field_list(
+        field("throttle_time_ms", &Self::throttle_time_ms), field("error_code", &Self::error_code),
+        field("error_message", &Self::error_message), field("results", &Self::results, until(1)),
+        field("metadata_applied", &Self::metadata_applied, tagged(own_tags, 0)));
   }
 };
 

@@ -1,5 +1,5 @@
-// WriteTxnMarkers: a coordinator, or an administrator who aborts a hanging transaction, has leaders append commit or abort
-// markers.
+// WriteTxnMarkers: a coordinator, or an administrator who aborts a hanging transaction, has leaders
+// append commit or abort markers.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,8 @@ struct WriteTxnMarkersRequest {
 
       template <class Self>
       static constexpr auto fields() {
-        return field_list(field("name", &Self::name), field("partition_indexes", &Self::partition_indexes));
+        return field_list(field("name", &Self::name),
+                          field("partition_indexes", &Self::partition_indexes));
       }
     };
 
@@ -41,11 +42,12 @@ struct WriteTxnMarkersRequest {
 
     template <class Self>
     static constexpr auto fields() {
-      return field_list(field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
-                        field("transaction_result", &Self::transaction_result), field("topics", &Self::topics),
-                        field("coordinator_epoch", &Self::coordinator_epoch),
-                        field("transaction_version", &Self::transaction_version, since(2)),
-                        field("decision_offset", &Self::decision_offset, tagged(own_tags, 1)));
+      return field_list(
+          field("producer_id", &Self::producer_id), field("producer_epoch", &Self::producer_epoch),
+          field("transaction_result", &Self::transaction_result), field("topics", &Self::topics),
+          field("coordinator_epoch", &Self::coordinator_epoch),
+          field("transaction_version", &Self::transaction_version, since(2)),
+          field("decision_offset", &Self::decision_offset, tagged(own_tags, 1)));
     }
   };
 
@@ -72,7 +74,8 @@ struct WriteTxnMarkersResponse {
 
         template <class Self>
         static constexpr auto fields() {
-          return field_list(field("partition_index", &Self::partition_index), field("error_code", &Self::error_code));
+          return field_list(field("partition_index", &Self::partition_index),
+                            field("error_code", &Self::error_code));
         }
       };
 

@@ -12,7 +12,8 @@ namespace {
 
 constexpr TracePoint extents_unreadable{"replicas.extents_unreadable", TraceLevel::warning};
 
-constexpr Duration extents_write_interval = 1ms;  // The interval between writes, unless a log is waiting for a write.
+// The interval between writes, unless a log is waiting for a write.
+constexpr Duration extents_write_interval = 1ms;
 constexpr Duration extents_sync_interval = 1s;
 
 // A slot never lies across two sectors, so a power loss leaves its old or its new content.
@@ -31,7 +32,8 @@ constexpr std::size_t checksum_at = 48;
 }  // namespace
 
 Result<> DurableExtents::load() {
-  const Result<Slice> file = read_with_retries(env_.disk, env_.clock, extents_file, extents_bytes_max, disk_timeout_);
+  const Result<Slice> file =
+      read_with_retries(env_.disk, env_.clock, extents_file, extents_bytes_max, disk_timeout_);
   is_incomplete_ = !file || file->empty() || file->size() % slot_bytes != 0;
   if (!file && file.error() == Errc::not_found) return {};
   if (!file) {
@@ -52,13 +54,15 @@ Result<> DurableExtents::load() {
                     .leader_epoch = load_be<std::int32_t>(at + leader_epoch_at),
                     .high_watermark = load_be<std::int64_t>(at + high_watermark_at)};
 
-    const bool is_sound = load_be<std::uint32_t>(at + checksum_at) == crc32c(Bytes(at, checksum_at)) &&
-                          entry.extent.log_start >= 0 && entry.extent.log_start <= entry.extent.end;
+    const bool is_sound =
+        load_be<std::uint32_t>(at + checksum_at) == crc32c(Bytes(at, checksum_at)) &&
+        entry.extent.log_start >= 0 && entry.extent.log_start <= entry.extent.end;
     if (is_sound && slot_of_.try_emplace(entry.log, slot).second) {
       slots_[slot] = entry;
     } else {
       free_slots_.insert(slot);
-      is_incomplete_ = is_incomplete_ || std::any_of(at, at + slot_bytes, [](std::uint8_t byte) { return byte != 0; });
+      is_incomplete_ = is_incomplete_ || std::any_of(at, at + slot_bytes,
+                                                     [](std::uint8_t byte) { return byte != 0; });
     }
     // The page cache may hold data that a failed sync has not written, so the first write covers
     // all slots.
@@ -82,7 +86,8 @@ std::vector<TopicIdPartition> DurableExtents::logs() const {
 }
 
 void DurableExtents::note(const TopicIdPartition& log, const DurableExtent& extent) {
-  const auto [found, is_new] = slot_of_.try_emplace(log, free_slots_.empty() ? slots_.size() : *free_slots_.begin());
+  const auto [found, is_new] =
+      slot_of_.try_emplace(log, free_slots_.empty() ? slots_.size() : *free_slots_.begin());
   const std::size_t slot = found->second;
   if (is_new && free_slots_.erase(slot) == 0) slots_.emplace_back();
   if (slots_[slot] && slots_[slot]->extent == extent) return;
@@ -138,7 +143,8 @@ Result<> DurableExtents::lower(const TopicIdPartition& log, const std::optional<
   const std::size_t slot = found->second;
   slots_[slot] = entry;
   if (file_ == nullptr) {
-    Result<std::unique_ptr<File>> opened = env_.disk.open(extents_file, OpenMode::write, deadline());
+    Result<std::unique_ptr<File>> opened =
+        env_.disk.open(extents_file, OpenMode::write, deadline());
     if (opened || opened.error() != Errc::not_found) file_ = TRY(std::move(opened));
   }
 
@@ -177,7 +183,8 @@ void DurableExtents::sync_in_background() {
     if (!urged && urged.error() == Errc::cancelled) return;
     sync_urgent_.reset();
     if (!changed_slots_.empty()) wake_writer();
-    if (const Result<> written = wait_written(); !written && written.error() == Errc::cancelled) return;
+    if (const Result<> written = wait_written(); !written && written.error() == Errc::cancelled)
+      return;
     unsynced_.reset();
     const Result<Mutex::Guard> syncing = syncing_.lock();
     if (!syncing) return;
@@ -202,7 +209,8 @@ Result<> DurableExtents::write_changed() {
   }
   for (std::size_t next = 0; changed_slots_.lower_bound(next) != changed_slots_.end();) {
     const auto first = changed_slots_.lower_bound(next);
-    const auto following = changed_slots_.lower_bound((*first / slots_per_page + 1) * slots_per_page);
+    const auto following =
+        changed_slots_.lower_bound((*first / slots_per_page + 1) * slots_per_page);
     const std::size_t begin = *first;
     next = *std::prev(following) + 1;
     changed_slots_.erase(first, following);

@@ -8,7 +8,8 @@
 
 namespace faultline {
 
-Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline) {
+Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica,
+                                    const PeerRead& read, Time deadline) {
   protocol::FetchRequest request;
   request.replica_state = {replication::no_broker, read.self_epoch};
   request.max_bytes = read.bytes_max;
@@ -21,21 +22,24 @@ Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId re
   wanted.fetch_offset = read.offset;
   wanted.partition_max_bytes = read.bytes_max;
   protocol::FetchResponse response = TRY(peers.read(replica, request, deadline));
-  if (response.responses.empty() || response.responses.front().partitions.empty()) return Error(Errc::malformed, "no response");
+  if (response.responses.empty() || response.responses.front().partitions.empty())
+    return Error(Errc::malformed, "no response");
   return std::move(response.responses.front().partitions.front());
 }
 
 // Requests an offset that no log has. Only a leader responds with OFFSET_OUT_OF_RANGE, because a
 // follower may just be lagging.
-Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
-                        metadata::BrokerEpoch self_epoch, Time deadline) {
+Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition,
+                        const replication::PartitionState& state, metadata::BrokerEpoch self_epoch,
+                        Time deadline) {
   const PeerRead read{.partition = partition,
                       .self_epoch = self_epoch,
                       .leader_epoch = state.leader_epoch,
                       .offset = std::numeric_limits<std::int64_t>::max()};
   const PeerResponse response = TRY(read_from_peer(peers, state.leader, read, deadline));
   if (response.error_code == ErrorCode::offset_out_of_range) return {};
-  return Error(Errc::not_found, "the leader responds with " + std::string(to_string(response.error_code)));
+  return Error(Errc::not_found,
+               "the leader responds with " + std::string(to_string(response.error_code)));
 }
 
 }  // namespace faultline

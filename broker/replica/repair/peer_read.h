@@ -1,4 +1,5 @@
-// Reads from another replica for a repair. They take no part in replication there (Fetcher::repairs()).
+// Reads from another replica for a repair. They take no part in replication there
+// (Fetcher::repairs()).
 #pragma once
 
 #include <cstdint>
@@ -17,17 +18,21 @@ struct PeerRead {
   std::int32_t leader_epoch = replication::no_epoch;
   std::int64_t offset = 0;
   std::int32_t bytes_max = 0;
-  bool committed = false;  // Whether to use read_committed. Otherwise the other replica serves all records that it has.
+  /// Whether to use read_committed. Otherwise the other replica serves all records that it has.
+  bool committed = false;
 };
 
 using PeerResponse = protocol::FetchResponse::Topic::Partition;
 
-/// Returns: the response, which may have an error code. Suspends. Errors: whatever keeps it from coming.
-Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica, const PeerRead& read, Time deadline);
+/// Returns: the response, which may have an error code. Suspends. Errors: whatever keeps it from
+/// coming.
+Result<PeerResponse> read_from_peer(const Peers& peers, replication::BrokerId replica,
+                                    const PeerRead& read, Time deadline);
 
 /// Asks the leader to confirm that it leads the partition in the epoch of `state`. Suspends.
 /// Errors: any outcome other than a confirmation.
-Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition, const replication::PartitionState& state,
-                        metadata::BrokerEpoch self_epoch, Time deadline);
+Result<> confirm_leader(const Peers& peers, const TopicIdPartition& partition,
+                        const replication::PartitionState& state, metadata::BrokerEpoch self_epoch,
+                        Time deadline);
 
 }  // namespace faultline

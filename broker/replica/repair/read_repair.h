@@ -16,7 +16,8 @@ class ReadRepair {
  public:
   /// `begin()` starts a repair and does not suspend. `changed` is notified when a repair makes
   /// progress, and by the owner when its role ends.
-  ReadRepair(std::function<void()> begin, Condition& changed) : begin_(std::move(begin)), changed_(changed) {}
+  ReadRepair(std::function<void()> begin, Condition& changed)
+      : begin_(std::move(begin)), changed_(changed) {}
 
   /// Starts a repair, unless one is running. A running repair also covers the damage that was found
   /// since it began.
@@ -49,8 +50,8 @@ class ReadRepair {
   }
 
   std::uint64_t times_progressed() const { return times_progressed_; }
-  /// Waits until a repair has progressed more than `times`, has ended, or `over()` holds. Starts one if there was no progress
-  /// since. Suspends.
+  /// Waits until a repair has progressed more than `times`, has ended, or `over()` holds. Starts
+  /// one if there was no progress since. Suspends.
   /// Returns: whether there was progress, so that another read may succeed.
   template <class Over>
   bool wait(std::uint64_t times, Time deadline, Over over) {

@@ -18,7 +18,8 @@ class AbortedBatches {
  public:
   explicit AbortedBatches(const protocol::FetchResponse::Topic::Partition& response) {
     if (!response.aborted_transactions) return;
-    for (const auto& aborted : *response.aborted_transactions) firsts_.emplace(aborted.producer_id, aborted.first_offset);
+    for (const auto& aborted : *response.aborted_transactions)
+      firsts_.emplace(aborted.producer_id, aborted.first_offset);
   }
 
   bool includes(const protocol::BatchView& batch) {
@@ -30,7 +31,8 @@ class AbortedBatches {
   }
 
  private:
-  std::set<std::pair<std::int64_t, std::int64_t>> firsts_;  // The producer id and the first offset of each aborted transaction.
+  // The producer id and the first offset of each aborted transaction.
+  std::set<std::pair<std::int64_t, std::int64_t>> firsts_;
 };
 
 /// A hash of the checksums of the purged batches that one pass has read, or 0 if there were none.
@@ -38,12 +40,13 @@ using PurgeDigest = std::uint64_t;
 
 /// Calls `visit` for the other replica's batches from `begin` to `end`. Aborted batches are emptied
 /// first, because this log may no longer know that they were aborted.
-Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read, std::int64_t begin, std::int64_t end,
-                              const VisitBatch& visit) {
+Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read,
+                              std::int64_t begin, std::int64_t end, const VisitBatch& visit) {
   PurgeDigest digest = 0;
   for (std::int64_t offset = begin; offset < end;) {
     const auto response = TRY(read(offset));
-    if (response.records.empty()) return Error(Errc::not_found, "the other replica does not know all of it to be stable");
+    if (response.records.empty())
+      return Error(Errc::not_found, "the other replica does not know all of it to be stable");
 
     AbortedBatches aborted(response);
     for (Slice rest = response.records.joined(); !rest.empty() && offset < end;) {
@@ -51,13 +54,16 @@ Result<PurgeDigest> read_copy(const PartitionLog& log, const ReadCommitted& read
       TRY(read_batch_header(rest));
       const protocol::BatchView given = TRY(protocol::BatchView::parse(rest));
       const protocol::BatchView batch = compaction::clipped(given, offset, end);
-      const bool follows = batch.base_offset() == offset || (batch.base_offset() < offset && offset <= log.log_start());
+      const bool follows = batch.base_offset() == offset ||
+                           (batch.base_offset() < offset && offset <= log.log_start());
       const bool fits = follows && offset < batch.next_offset() && batch.next_offset() <= end;
-      if (!given.crc_matches() || !fits || log.epochs().epoch_at(batch.last_offset()) != batch.partition_leader_epoch()) {
+      if (!given.crc_matches() || !fits ||
+          log.epochs().epoch_at(batch.last_offset()) != batch.partition_leader_epoch()) {
         return Error(Errc::malformed, "not the batches that were written here");
       }
 
-      if (batch.is_purged()) digest = mix64(digest ^ batch.crc(), static_cast<std::uint64_t>(offset) + 1) | 1;
+      if (batch.is_purged())
+        digest = mix64(digest ^ batch.crc(), static_cast<std::uint64_t>(offset) + 1) | 1;
       TRY(visit(aborted.includes(batch) ? compaction::emptied(batch, false) : batch));
       rest = rest.from(given.size());
       offset = batch.next_offset();
@@ -86,13 +92,16 @@ Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCom
   constexpr std::size_t write_bytes = 256 << 10;
   PartitionLog& log = partition.log();
   return LogRewrite::run(log, write_bytes, [&](LogRewrite& rewrite) -> Result<> {
-    if (partition.being_cut() || damaged_offset < log.log_start() || damaged_offset >= log.written_end()) {
+    if (partition.being_cut() || damaged_offset < log.log_start() ||
+        damaged_offset >= log.written_end()) {
       return Error(Errc::closed, "the log was cut or trimmed");
     }
 
     const std::int64_t end = close_for_copy(log, damaged_offset);
-    if (end > log.last_stable_offset(partition.high_watermark())) return Error(Errc::not_found, "the segment is not stable yet");
-    std::int64_t begin = std::max(log.segments().holding(damaged_offset)->base_offset, log.log_start());
+    if (end > log.last_stable_offset(partition.high_watermark()))
+      return Error(Errc::not_found, "the segment is not stable yet");
+    std::int64_t begin =
+        std::max(log.segments().holding(damaged_offset)->base_offset, log.log_start());
     TRY(rewrite.begin(end, log.log_start()));
 
     const VisitBatch look = [&](const protocol::BatchView&) { return rewrite.check(); };

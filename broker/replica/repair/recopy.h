@@ -16,7 +16,8 @@
 namespace faultline {
 
 /// Returns another replica's response to a read_committed fetch from `offset` on. Suspends.
-using ReadCommitted = std::function<Result<protocol::FetchResponse::Topic::Partition>(std::int64_t offset)>;
+using ReadCommitted =
+    std::function<Result<protocol::FetchResponse::Topic::Partition>(std::int64_t offset)>;
 
 /// Suspends. Errors: not_found (the offsets are not yet stable on both replicas), malformed, and
 /// the errors of `read` and LogRewrite.

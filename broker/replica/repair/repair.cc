@@ -21,21 +21,27 @@ constexpr TracePoint repair_failed{"repair.failed", TraceLevel::error};
 constexpr Duration second_chance = 1s;
 
 // The topic may have been compacted under an earlier policy.
-bool was_compacted(const PartitionLog& log) { return log.config().compaction || log.compaction().reach != 0; }
+bool was_compacted(const PartitionLog& log) {
+  return log.config().compaction || log.compaction().reach != 0;
+}
 
 // A damaged header can make a segment look compacted.
 bool may_be_compacted(const PartitionLog& log) {
   return was_compacted(log) || std::ranges::any_of(log.segments().all(), &Segment::thinned);
 }
 
-std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin, std::int64_t end) {
+std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin,
+                                             std::int64_t end) {
   std::size_t read_bytes = 1 << 20;
   for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
-    const Result<ReadResult> found =
-        log.read(offset, {.upper_bound = INT64_MAX, .max_bytes = read_bytes, .min_one_batch = true, .from_disk = true});
+    const Result<ReadResult> found = log.read(offset, {.upper_bound = INT64_MAX,
+                                                       .max_bytes = read_bytes,
+                                                       .min_one_batch = true,
+                                                       .from_disk = true});
     if (!found && !content_is_lost(found.error())) break;
     if (!found && std::exchange(read_bytes, 1) == 1) return offset;
-    if (!found) continue;  // Retry batch by batch, because a later batch may have caused the failure.
+    // Retry batch by batch, because a later batch may have caused the failure.
+    if (!found) continue;
     if (found->batches.empty()) break;
     offset = found->next_offset;
   }
@@ -61,12 +67,16 @@ Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig 
 
 std::optional<std::int64_t> Repair::run() {
   std::optional<std::int64_t> beyond_repair;
-  std::set<std::int64_t> given_up;  // While this repair queries other replicas, readers of this log may report the same damage again and again.
-  while (const std::optional<LogDamage> damage = beyond_repair ? std::nullopt : partition_.log().take_damage()) {
+  // While this repair queries other replicas, readers of this log may report the same damage again
+  // and again.
+  std::set<std::int64_t> given_up;
+  while (const std::optional<LogDamage> damage =
+             beyond_repair ? std::nullopt : partition_.log().take_damage()) {
     if (given_up.contains(damage->begin)) continue;
     Result<> repaired = attempt(*damage);
     // Replicas that are catching up, and disks that fail for a moment, get a second chance.
-    if (!repaired && calls_for_closing(*damage) && sleep_until(after(env_.clock.now(), second_chance))) {
+    if (!repaired && calls_for_closing(*damage) &&
+        sleep_until(after(env_.clock.now(), second_chance))) {
       repaired = attempt(*damage);
       if (!repaired) beyond_repair = calls_for_closing(*damage);
     }
@@ -81,9 +91,12 @@ std::optional<std::int64_t> Repair::run() {
 Result<> Repair::attempt(const LogDamage& damage) {
   if (damage.unreadable) return Error(Errc::io_error, "the disk has failed a read");
   if (partition_.repairs().last_failure() != damage.begin)
-    env_.trace.emit(repair_began, {{"partition", partition_.name()}, {"begin", damage.begin}, {"end", damage.end}});
+    env_.trace.emit(
+        repair_began,
+        {{"partition", partition_.name()}, {"begin", damage.begin}, {"end", damage.end}});
   const BrokerId from = TRY(repair(damage));
-  env_.trace.emit(repair_done, {{"partition", partition_.name()}, {"begin", damage.begin}, {"from", from}});
+  env_.trace.emit(repair_done,
+                  {{"partition", partition_.name()}, {"begin", damage.begin}, {"from", from}});
   partition_.repairs().progressed();
   return {};
 }
@@ -92,11 +105,14 @@ Result<> Repair::attempt(const LogDamage& damage) {
 /// repeatedly.
 void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   if (partition_.repairs().last_failure() == damage.begin) return;
-  const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
+  const std::optional<std::int64_t> offset =
+      first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return;
   const std::string why = to_string(cause);
-  env_.trace.emit(repair_failed,
-                  {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"remedy", salvage_remedy}});
+  env_.trace.emit(repair_failed, {{"partition", partition_.name()},
+                                  {"offset", *offset},
+                                  {"why", why},
+                                  {"remedy", salvage_remedy}});
   partition_.repairs().failed_at(damage.begin, damage.end);
 }
 
@@ -109,28 +125,38 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   if (config_.others.empty()) return std::nullopt;
   // Known bug, second part: as in Kafka, a leader keeps leading although it cannot read its log.
   if (bug(bugs::kafka_8400)) return std::nullopt;
-  const std::optional<std::int64_t> offset = first_unreadable(partition_.log(), damage.begin, damage.end);
+  const std::optional<std::int64_t> offset =
+      first_unreadable(partition_.log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
 
   bool any_responds = false;
   for (const BrokerId other : config_.others) {
-    const PeerRead wanted{.partition = partition_.id(), .self_epoch = config_.self_epoch, .offset = *offset, .bytes_max = 1};
-    const Result<PeerResponse> response = read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout));
+    const PeerRead wanted{.partition = partition_.id(),
+                          .self_epoch = config_.self_epoch,
+                          .offset = *offset,
+                          .bytes_max = 1};
+    const Result<PeerResponse> response =
+        read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout));
     any_responds = any_responds || response.has_value();
     const replication::Leader* rules = partition_.leading();
-    const bool can_lead =
-        rules == nullptr ? other == partition_.leader() : replication::contains(rules->isr().committed().isr, other);
+    const bool can_lead = rules == nullptr
+                              ? other == partition_.leader()
+                              : replication::contains(rules->isr().committed().isr, other);
     if (!response) continue;
 
     const Result<BatchHeader> theirs = read_batch_header(response->records.joined());
-    const bool is_same = theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
+    const bool is_same =
+        theirs && theirs->leader_epoch == partition_.log().epochs().epoch_at(*offset);
     if (is_same && !theirs->thinned && !was_compacted(partition_.log())) return offset;
     if (!can_lead) continue;
-    const bool has_deleted_it = rules != nullptr && response->error_code == ErrorCode::offset_out_of_range;
+    const bool has_deleted_it =
+        rules != nullptr && response->error_code == ErrorCode::offset_out_of_range;
     if (!response->records.empty() || has_deleted_it) return offset;
   }
 
-  return any_responds && partition_.leads() && *offset >= partition_.high_watermark() ? offset : std::nullopt;
+  return any_responds && partition_.leads() && *offset >= partition_.high_watermark()
+             ? offset
+             : std::nullopt;
 }
 
 /// Returns the broker that had an intact copy, or the error from the last broker that was asked.
@@ -143,7 +169,8 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
     // damaged at an earlier offset, or may lack later batches.
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
-      const Result<bool> repaired = copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
+      const Result<bool> repaired =
+          copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
       if (repaired && *repaired) return other;
       last = repaired ? Error(Errc::not_found, "others hold the same") : repaired.error();
       if (last == Errc::cancelled) return last;
@@ -163,8 +190,10 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
                             .offset = offset,
                             .bytes_max = read_bytes,
                             .committed = true};
-      PeerResponse response = TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout)));
-      if (response.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(response.error_code)));
+      PeerResponse response =
+          TRY(read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.timeout)));
+      if (response.error_code != ErrorCode::none)
+        return Error(Errc::not_found, std::string(to_string(response.error_code)));
       return response;
     });
     if (copied) return other;
@@ -174,7 +203,8 @@ Result<BrokerId> Repair::copy_segments(const LogDamage& damage) {
 
 /// Returns the batches of `other` from `begin` to the end of the damaged range, as far as they can
 /// be read.
-Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline) {
+Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage,
+                                Time deadline) {
   std::vector<Slice> batches;
   for (std::int64_t offset = begin; offset < damage.end;) {
     const Result<protocol::Records> records = read(other, offset, damage.bytes, deadline);
@@ -194,13 +224,16 @@ Result<Slice> Repair::copy_from(BrokerId other, std::int64_t begin, const LogDam
   return concatenate(batches);
 }
 
-Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline) {
-  const PeerRead read{.partition = partition_.id(),
-                      .self_epoch = config_.self_epoch,
-                      .offset = offset,
-                      .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};
+Result<protocol::Records> Repair::read(BrokerId other, std::int64_t offset, std::size_t bytes,
+                                       Time deadline) {
+  const PeerRead read{
+      .partition = partition_.id(),
+      .self_epoch = config_.self_epoch,
+      .offset = offset,
+      .bytes_max = static_cast<std::int32_t>(std::min<std::size_t>(bytes, INT32_MAX))};
   PeerResponse response = TRY(read_from_peer(peers_, other, read, deadline));
-  if (response.error_code != ErrorCode::none) return Error(Errc::not_found, std::string(to_string(response.error_code)));
+  if (response.error_code != ErrorCode::none)
+    return Error(Errc::not_found, std::string(to_string(response.error_code)));
   return std::move(response.records);
 }
 

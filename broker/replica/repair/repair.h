@@ -1,7 +1,8 @@
 // Repair: when a replica's disk has lost batches, fetches them from other replicas and writes them
 // to their old position. The replica keeps leading or following meanwhile.
 //
-//   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica -> PartitionLog::repair -> the read goes on
+//   a read meets damage -> Partition -> Repair -> Peers::read, replica by replica ->
+//   PartitionLog::repair -> the read goes on
 //
 // Any replica can be the source, with or without a role, and serves all that it has. The log checks
 // that the fetched batches are the lost ones. Two replicas can be damaged at the same offset and
@@ -51,8 +52,10 @@ class Repair {
   Result<BrokerId> repair(const LogDamage& damage);
   /// Requires: `config_.others` is not empty.
   Result<BrokerId> copy_segments(const LogDamage& damage);
-  Result<Slice> copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage, Time deadline);
-  Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes, Time deadline);
+  Result<Slice> copy_from(BrokerId other, std::int64_t begin, const LogDamage& damage,
+                          Time deadline);
+  Result<protocol::Records> read(BrokerId other, std::int64_t offset, std::size_t bytes,
+                                 Time deadline);
 
   // Constant after construction.
   Env& env_;

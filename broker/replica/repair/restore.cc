@@ -38,7 +38,8 @@ constexpr int attempts_before_giving_up = 3;
 }  // namespace
 
 controller::LogEnd Replicas::written_end_of(const PartitionLog& log) {
-  return {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1), log.written_end()};
+  return {log.epochs().last_written(log.log_start(), log.written_end()).value_or(-1),
+          log.written_end()};
 }
 
 /// `offset` is the offset of the damage, or -1 to discard the whole log. Does not suspend.
@@ -46,8 +47,10 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   const auto found = slots_.find(partition.id());
   if (found == slots_.end() || found->second.partition.get() != &partition) return;
   Slot& slot = found->second;
-  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset), .former_end = written_end_of(partition.log())};
-  if (partition.leads() && partition.leading()->latest_offset_known()) damage.committed_end = partition.high_watermark();
+  Damage damage{.offset = offset < 0 ? std::nullopt : std::optional(offset),
+                .former_end = written_end_of(partition.log())};
+  if (partition.leads() && partition.leading()->latest_offset_known())
+    damage.committed_end = partition.high_watermark();
   env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
   partition.end_role();
   slot.leaving = std::exchange(slot.partition, nullptr);
@@ -77,7 +80,8 @@ void Replicas::note_reports_done() {
 
 /// Makes one attempt to restore the log, and then pauses if the log is still closed.
 Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target& target) {
-  if (slot.report != Report::done || !is_registered()) return wait_for_other_target(slot, restore_pause);
+  if (slot.report != Report::done || !is_registered())
+    return wait_for_other_target(slot, restore_pause);
   const Damage damage = *slot.damage;
   ++slot.damage->attempts;
   // Returns true if the log is now open, or if recovery rejected it because of another segment.
@@ -96,18 +100,22 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
     const bool compacted = target.config.compacts() || log.files().compaction.reach != 0;
     pause = std::max(pause, pause_per_inspection * (env_.clock.now() - began));
     Result<> repaired = rewrite_gaps(id, log, inspection, compacted);
-    if (!repaired && repaired.error() != Errc::not_found && repaired.error() != Errc::no_space) return repaired;
+    if (!repaired && repaired.error() != Errc::not_found && repaired.error() != Errc::no_space)
+      return repaired;
     if (repaired && TRY(reopen(inspection.file.base_offset))) return {};
 
     const bool is_lacking = !repaired && repaired.error() == Errc::not_found && may_give_up;
-    if (const std::optional<std::int64_t> start = is_lacking ? deleted_elsewhere(id, target, log, inspection) : std::nullopt) {
+    if (const std::optional<std::int64_t> start =
+            is_lacking ? deleted_elsewhere(id, target, log, inspection) : std::nullopt) {
       env_.trace.emit(log_trimmed, {{"partition", to_string(slot.name)}, {"log_start", *start}});
       return log.raise_start(*start);
     }
     if (is_lacking && log.can_cut(inspection)) {
       const DamagedLog::Source copy = batches_of_others(id, log);
-      const std::int64_t end = compacted ? inspection.gaps.front().begin : TRY(log.first_lacking(inspection, copy));
-      const bool is_uncommitted = end >= damage.committed_end || all_others_lack(id, target, log, end);
+      const std::int64_t end =
+          compacted ? inspection.gaps.front().begin : TRY(log.first_lacking(inspection, copy));
+      const bool is_uncommitted =
+          end >= damage.committed_end || all_others_lack(id, target, log, end);
       if (is_uncommitted || other_leads(id, slot, target)) {
         reachable(probes::damaged_log_cut);
         env_.trace.emit(log_cut, {{"partition", to_string(slot.name)}, {"offset", end}});
@@ -119,37 +127,46 @@ Result<> Replicas::restore(const TopicIdPartition& id, Slot& slot, const Target&
       }
     }
   }
-  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;  // In this case an operator has given up a lost directory.
+  // In this case an operator has given up a lost directory.
+  const bool is_given_up = !damage.offset && damage.former_end.offset == 0;
   if (is_given_up) return drop_damaged(id, slot);
   // If the broker has repaired one segment and now fails to read another, it restarts the count of
   // attempts before it drops the log.
-  const bool is_other_damage = slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
+  const bool is_other_damage =
+      slot.damage->may_pass && (!damage.may_pass || slot.damage->offset != damage.offset);
   if (is_other_damage) slot.damage->attempts = 0;
-  if (may_give_up && !is_other_damage && other_leads(id, slot, target)) return drop_damaged(id, slot);
+  if (may_give_up && !is_other_damage && other_leads(id, slot, target))
+    return drop_damaged(id, slot);
   if (damage.attempts == attempts_before_giving_up) {
-    env_.trace.emit(log_waits, {{"partition", to_string(target.name)},
-                                {"why", "the log is damaged, and no other replica has what it lacks"},
-                                {"remedy", salvage_remedy}});
+    env_.trace.emit(log_waits,
+                    {{"partition", to_string(target.name)},
+                     {"why", "the log is damaged, and no other replica has what it lacks"},
+                     {"remedy", salvage_remedy}});
   }
   return wait_for_other_target(slot, pause);
 }
 
 DamagedLog::Source Replicas::batches_of_others(const TopicIdPartition& id, const DamagedLog& log) {
   return [this, id, &log](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
-    const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = config_.partition_bytes_max};
+    const PeerRead wanted{.partition = id,
+                          .self_epoch = self_epoch_,
+                          .offset = offset,
+                          .bytes_max = config_.partition_bytes_max};
     for (const BrokerId other : others_with(id)) {
       const Result<PeerResponse> response =
           read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
       if (!response && response.error() == Errc::cancelled) return response.error();
       if (!response) continue;
-      if (Result<Slice> batches = log.originals(gap, offset, response->records.joined())) return batches;
+      if (Result<Slice> batches = log.originals(gap, offset, response->records.joined()))
+        return batches;
     }
     return Error(Errc::not_found, "no other replica has offset " + std::to_string(offset));
   };
 }
 
 /// Errors: not_found (no other replica has supplied the batches of a gap), and disk errors.
-Result<> Replicas::rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log, const SegmentInspection& inspection, bool compacted) {
+Result<> Replicas::rewrite_gaps(const TopicIdPartition& id, const DamagedLog& log,
+                                const SegmentInspection& inspection, bool compacted) {
   if (inspection.is_whole()) return {};
   const DamagedLog::Source copy = batches_of_others(id, log);
   // Check first that each gap has a source, so that the segment is not copied for nothing.
@@ -159,28 +176,35 @@ Result<> Replicas::rewrite_gaps(const TopicIdPartition& id, const DamagedLog& lo
   }
   TRY(log.rewrite(inspection, copy, compacted));
   reachable(probes::damaged_log_repaired);
-  env_.trace.emit(log_repaired,
-                  {{"partition", to_string(slots_.at(id).name)}, {"segment", inspection.file.text()}, {"gaps", inspection.gaps.size()}});
+  env_.trace.emit(log_repaired, {{"partition", to_string(slots_.at(id).name)},
+                                 {"segment", inspection.file.text()},
+                                 {"gaps", inspection.gaps.size()}});
   return {};
 }
 
-Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id, std::int64_t offset) {
-  const PeerRead wanted{.partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = 1};
+Result<PeerResponse> Replicas::first_batch_of(BrokerId other, const TopicIdPartition& id,
+                                              std::int64_t offset) {
+  const PeerRead wanted{
+      .partition = id, .self_epoch = self_epoch_, .offset = offset, .bytes_max = 1};
   return read_from_peer(peers_, other, wanted, after(env_.clock.now(), config_.fetch_timeout / 2));
 }
 
 /// Returns an offset inside a gap or at its end, below which another replica has deleted all
 /// records.
-std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id, const Target& target, const DamagedLog& log,
+std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& id,
+                                                        const Target& target, const DamagedLog& log,
                                                         const SegmentInspection& inspection) {
   // If the partition has a leader, the log is copied again from the leader instead.
-  if (target.state.leader != replication::no_broker || log.files().checkpoint_state != LogFiles::Checkpoint::read) return {};
+  if (target.state.leader != replication::no_broker ||
+      log.files().checkpoint_state != LogFiles::Checkpoint::read)
+    return {};
   for (const LogGap& gap : inspection.gaps) {
     const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
     if (gap.end <= first) continue;
     for (const BrokerId other : others_with(id)) {
       const Result<PeerResponse> last = first_batch_of(other, id, gap.end - 1);
-      if (last && last->error_code == ErrorCode::none && last->log_start_offset > first) return last->log_start_offset;
+      if (last && last->error_code == ErrorCode::none && last->log_start_offset > first)
+        return last->log_start_offset;
       if (!last || last->error_code != ErrorCode::offset_out_of_range || gap.ends_log) continue;
       // A leader returns the same error for an offset past its log end.
       const Result<PeerResponse> beyond = first_batch_of(other, id, INT64_MAX);
@@ -193,7 +217,8 @@ std::optional<std::int64_t> Replicas::deleted_elsewhere(const TopicIdPartition& 
 /// Returns whether the batch at `offset` was never committed. With min.insync.replicas of 2 or
 /// more, a committed batch is also on another disk (Alagappan et al., section 3.4: "don't have").
 /// If that disk has lost the batch too, the recorded high watermark reveals the loss.
-bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target, const DamagedLog& log, std::int64_t offset) {
+bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
+                               const DamagedLog& log, std::int64_t offset) {
   const std::vector<BrokerId> others = others_with(id);
   if (target.config.min_insync_replicas < 2 || target.config.flush_messages != 1) return false;
   if (others.empty() || others.size() + 1 != target.state.replicas.size()) return false;
@@ -212,16 +237,19 @@ bool Replicas::all_others_lack(const TopicIdPartition& id, const Target& target,
 // The metadata names a leader until its session expires, even if the leader is dead and its disk is
 // lost. This log could then be the only copy, so the leader must confirm that it leads.
 bool Replicas::other_leads(const TopicIdPartition& id, const Slot& slot, const Target& target) {
-  if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id) return false;
-  const Result<> confirmed =
-      confirm_leader(peers_, id, target.state, self_epoch_, after(env_.clock.now(), config_.fetch_timeout));
+  if (target.state.leader == replication::no_broker || target.state.leader == config_.broker_id)
+    return false;
+  const Result<> confirmed = confirm_leader(peers_, id, target.state, self_epoch_,
+                                            after(env_.clock.now(), config_.fetch_timeout));
   return confirmed && slot.target == target;
 }
 
 Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
-  env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)}, {"leader", slot.target->state.leader}});
+  env_.trace.emit(log_dropped, {{"partition", to_string(slot.target->name)},
+                                {"leader", slot.target->state.leader}});
   slot.former_end = slot.damage->former_end;
-  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};  // The files may be gone even if the removal reports a failure.
+  // The files may be gone even if the removal reports a failure.
+  slot.damage = Damage{.offset = {}, .former_end = *slot.former_end};
   return remove(id, slot);
 }
 
@@ -230,7 +258,9 @@ Result<> Replicas::drop_damaged(const TopicIdPartition& id, Slot& slot) {
 void Replicas::forget_notes(Slot& slot) {
   if (slot.partition == nullptr || !(slot.damaged || slot.torn || slot.salvaged)) return;
   slot.damaged = slot.torn = slot.salvaged = false;
-  jobs_.spawn("replicas.damage", [partition = slot.partition] { static_cast<void>(partition->log().forget_damage()); });
+  jobs_.spawn("replicas.damage", [partition = slot.partition] {
+    static_cast<void>(partition->log().forget_damage());
+  });
 }
 
 }  // namespace faultline

@@ -31,7 +31,8 @@ struct LogDamageReport {
   TopicIdPartition id;
   std::string name;  // The name of the directory, or an empty string if the directory is gone.
   std::vector<Offsets> lost;  // The lost ranges, sorted by offset.
-  bool lost_checkpoint = false;  // Without the checkpoint the log start is unknown, so deleted records may reappear.
+  /// Without the checkpoint the log start is unknown, so deleted records may reappear.
+  bool lost_checkpoint = false;
 };
 
 /// Reads all logs and verifies their checksums. Returns: the damaged logs. Suspends. Errors: as the

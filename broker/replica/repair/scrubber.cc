@@ -27,14 +27,17 @@ Scrubber::Scrubber(Env& env, Duration interval, std::function<Partitions()> part
 void Scrubber::run() {
   RandomStream random = env_.random.stream("scrubber");
   for (;;) {
-    std::vector<std::weak_ptr<Partition>> pass;  // The pointers are weak, so that the pass does not keep a removed partition alive.
+    // The pointers are weak, so that the pass does not keep a removed partition alive.
+    std::vector<std::weak_ptr<Partition>> pass;
     std::int64_t pieces = 1;
     for (const std::shared_ptr<Partition>& partition : partitions_()) {
       pieces += pieces_of(*partition);
       pass.push_back(partition);
     }
     // Start at a random partition, because a broker may never run long enough to finish a pass.
-    if (!pass.empty()) std::ranges::rotate(pass, pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
+    if (!pass.empty())
+      std::ranges::rotate(pass,
+                          pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
     const Duration pause = std::min(interval_ / pieces, longest_pause);
     if (!sleep_until(after(env_.clock.now(), pause))) return;
     for (const std::weak_ptr<Partition>& partition : pass) {
@@ -45,7 +48,9 @@ void Scrubber::run() {
 
 /// Returns whether the scrubber should continue.
 bool Scrubber::scrub(const std::weak_ptr<Partition>& partition, Duration pause) {
-  std::int64_t end = INT64_MAX;  // The lowest log end seen so far. A log that grows or is truncated must not delay the other logs forever.
+  // The lowest log end seen so far. A log that grows or is truncated must not delay the other logs
+  // forever.
+  std::int64_t end = INT64_MAX;
   for (std::int64_t offset = 0;;) {
     {
       const std::shared_ptr<Partition> kept = partition.lock();

@@ -13,7 +13,7 @@ inline constexpr std::int32_t no_epoch = -1;
 
 enum class EpochCheck : std::uint8_t {
   current,
-  fenced,  // The client's epoch is older than the leader's (FENCED_LEADER_EPOCH).
+  fenced,   // The client's epoch is older than the leader's (FENCED_LEADER_EPOCH).
   unknown,  // The client's epoch is newer than the leader's (UNKNOWN_LEADER_EPOCH).
 };
 
@@ -34,7 +34,7 @@ struct FetchCheck {
 /// `last_fetched_epoch` is the epoch of the client's last record; -1 skips the comparison. A
 /// diverging fetch gets no records. It does not update the follower's state, because the follower
 /// lacks some records below its fetch offset.
-FetchCheck check_fetch(std::int64_t fetch_offset, std::int32_t last_fetched_epoch, const EpochCache& epochs,
-                       std::int64_t log_start, std::int64_t log_end);
+FetchCheck check_fetch(std::int64_t fetch_offset, std::int32_t last_fetched_epoch,
+                       const EpochCache& epochs, std::int64_t log_start, std::int64_t log_end);
 
 }  // namespace faultline::replication

@@ -18,7 +18,9 @@ bool all_deleted(std::int64_t end, const FetchResult& response, const FollowerLo
 
 // An empty log without an epoch cannot be compared with the leader's log. Such a log results from a
 // crash after a truncation and before the epoch is recorded.
-bool cannot_be_compared(const FollowerLog& log) { return notes_epoch_after_cut(log) && !log.epochs.latest(); }
+bool cannot_be_compared(const FollowerLog& log) {
+  return notes_epoch_after_cut(log) && !log.epochs.latest();
+}
 
 }  // namespace
 
@@ -26,7 +28,8 @@ Follower::Follower(std::int32_t leader_epoch, std::int64_t high_watermark)
     : leader_epoch_(leader_epoch), high_watermark_(high_watermark) {}
 
 FollowerStep Follower::first_step(const FollowerLog& log) const {
-  // Known bug: before KIP-101 a follower truncated to its own high watermark, and did not ask the leader.
+  // Known bug: before KIP-101 a follower truncated to its own high watermark, and did not ask the
+  // leader.
   if (bug(bugs::kip_101) && high_watermark_ < log.end) return TruncateLog{high_watermark_};
   return FetchAgain{};
 }
@@ -36,13 +39,15 @@ FetchPosition Follower::position(const FollowerLog& log) const {
   return {leader_epoch_, log.end, log.epochs.last_written(log.start, log.end).value_or(-1)};
 }
 
-FollowerStep Follower::check(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log) {
+FollowerStep Follower::check(const FetchPosition& asked, const FetchResult& response,
+                             const FollowerLog& log) {
   bool late = asked.leader_epoch != leader_epoch_ || asked.fetch_offset != log.end;
   if (late) reachable(probes::fetch_answer_late);
   if (bug(bugs::kafka_7786)) late = false;
   if (late) return IgnoreResponse{};
 
-  const bool tells_start = response.kind == FetchResult::Kind::records || response.kind == FetchResult::Kind::out_of_range;
+  const bool tells_start = response.kind == FetchResult::Kind::records ||
+                           response.kind == FetchResult::Kind::out_of_range;
   if (tells_start && cannot_be_compared(log)) return StartOver{response.log_start};
 
   switch (response.kind) {
@@ -77,10 +82,13 @@ void Follower::appended(std::int64_t log_end, std::int64_t leader_watermark) {
   ENSURE(high_watermark_ <= log_end);
 }
 
-void Follower::truncated(std::int64_t log_end) { high_watermark_ = std::min(high_watermark_, log_end); }
+void Follower::truncated(std::int64_t log_end) {
+  high_watermark_ = std::min(high_watermark_, log_end);
+}
 
 bool notes_epoch_after_cut(const FollowerLog& log) {
-  if (bug(bugs::kafka_7415)) return false;  // With this bug, leaders do not record their epochs either, so they would not know this epoch.
+  // With this bug, leaders do not record their epochs either, so they would not know this epoch.
+  if (bug(bugs::kafka_7415)) return false;
   return log.start == log.end && log.end > 0;
 }
 

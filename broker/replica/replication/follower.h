@@ -1,22 +1,30 @@
-// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what to do with a response.
+// Follower: the rules by which a replica copies its leader's log. They say what to fetch, and what
+// to do with a response.
 //
-//   - A response counts only if leader epoch and fetch offset are still those of the request: a late response, from before an
-//     election or a truncation, is about another log, or fences an epoch that is over (KAFKA-7786).
-//   - A diverging log is truncated where the epochs diverge, and never at another offset: not at the follower's own watermark
-//     (KIP-101), and not at the end of an epoch that the follower has never had (KIP-279). In that case it truncates to the end
-//     of the epoch before it, and asks again.
-//   - A log whose records were all deleted is compared like any other: an uncleanly elected leader's log may end before this one
-//     starts, and the follower must not miss what the leader appends up to there.
-//   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an epoch to compare. If a crash comes
-//     before the note, the log starts over where the leader's log starts.
-//   - A cut, of files and directory, is durable before the next fetch, since that tells the leader the new log end.
-//   - A cut comes before the response's high watermark is taken over: that is about the leader's records.
-//   - If the leader's log starts after the follower's end, the leader has deleted records that the follower lacks: the follower
-//     drops everything and starts over there. If a fetch is out of range for another reason, the follower fetches again; it never
-//     truncates to the leader's end.
-//   - A leader whose log starts inside a batch does not know any more where its first epoch began, and a follower may have
-//     diverged before that. If the follower would keep only records that the leader has deleted, or the leader's batch does not
-//     fit its end, it starts over there, too.
+//   - A response counts only if leader epoch and fetch offset are still those of the request: a
+//     late response, from before an election or a truncation, is about another log, or fences an
+//     epoch that is over (KAFKA-7786).
+//   - A diverging log is truncated where the epochs diverge, and never at another offset: not at
+//     the follower's own watermark (KIP-101), and not at the end of an epoch that the follower has
+//     never had (KIP-279). In that case it truncates to the end of the epoch before it, and asks
+//     again.
+//   - A log whose records were all deleted is compared like any other: an uncleanly elected
+//     leader's log may end before this one starts, and the follower must not miss what the leader
+//     appends up to there.
+//   - A log that is empty after a cut notes its leader's epoch, so that the next leader has an
+//     epoch to compare. If a crash comes before the note, the log starts over where the leader's
+//     log starts.
+//   - A cut, of files and directory, is durable before the next fetch, since that tells the leader
+//     the new log end.
+//   - A cut comes before the response's high watermark is taken over: that is about the leader's
+//     records.
+//   - If the leader's log starts after the follower's end, the leader has deleted records that the
+//     follower lacks: the follower drops everything and starts over there. If a fetch is out of
+//     range for another reason, the follower fetches again; it never truncates to the leader's end.
+//   - A leader whose log starts inside a batch does not know any more where its first epoch began,
+//     and a follower may have diverged before that. If the follower would keep only records that
+//     the leader has deleted, or the leader's batch does not fit its end, it starts over there,
+//     too.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +52,13 @@ struct FetchPosition {
 };
 
 struct FetchResult {
-  enum class Kind : std::uint8_t { records, diverging, out_of_range, fenced_leader_epoch, other_error };
+  enum class Kind : std::uint8_t {
+    records,
+    diverging,
+    out_of_range,
+    fenced_leader_epoch,
+    other_error
+  };
 
   Kind kind = Kind::other_error;
   std::int64_t high_watermark = 0;
@@ -67,9 +81,11 @@ struct StartOver {
 };
 /// Fetch again after a pause; newer metadata may have come by then.
 struct FetchAgain {};
-/// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another Follower.
+/// The leader has a newer epoch. Fetching goes on when the metadata have it too, with another
+/// Follower.
 struct AwaitMetadata {};
-using FollowerStep = std::variant<IgnoreResponse, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
+using FollowerStep =
+    std::variant<IgnoreResponse, AppendRecords, TruncateLog, StartOver, FetchAgain, AwaitMetadata>;
 
 class Follower {
  public:
@@ -80,7 +96,8 @@ class Follower {
   bool awaits_metadata() const { return awaits_metadata_; }
   /// Requires: !awaits_metadata().
   FetchPosition position(const FollowerLog& log) const;
-  FollowerStep check(const FetchPosition& asked, const FetchResult& response, const FollowerLog& log);
+  FollowerStep check(const FetchPosition& asked, const FetchResult& response,
+                     const FollowerLog& log);
 
   /// Reports that the log is now durable up to `log_end`. `leader_watermark` is the high watermark
   /// from the response that carried the records.
@@ -95,7 +112,9 @@ class Follower {
  private:
   const std::int32_t leader_epoch_;
   std::int64_t high_watermark_;
-  bool stopped_asking_ = false;  // Only the known bug kip-279 sets this flag. The follower then no longer asks whether its log diverges.
+  /// Only the known bug kip-279 sets this flag. The follower then no longer asks whether its log
+  /// diverges.
+  bool stopped_asking_ = false;
   bool awaits_metadata_ = false;
 };
 
@@ -103,8 +122,8 @@ class Follower {
 /// log end before it fetches.
 bool notes_epoch_after_cut(const FollowerLog& log);
 
-/// The leader epoch by which the controller compares this log with others, to find the most complete one; no_epoch: the log has
-/// no records of any epoch.
+/// The leader epoch by which the controller compares this log with others, to find the most
+/// complete one; no_epoch: the log has no records of any epoch.
 std::int32_t epoch_held(const FollowerLog& log, std::int64_t high_watermark);
 
 /// Returns the offset to which a follower truncates its log, given the epoch end `leaders` from the

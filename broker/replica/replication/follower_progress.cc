@@ -24,10 +24,13 @@ void FollowerProgress::fetched(const FollowerFetch& fetch, std::int64_t leader_e
 }
 
 bool FollowerProgress::is_repeated_by(const FollowerFetch& fetch) const {
-  return log_end_ == fetch.fetch_offset && log_start_ == fetch.log_start && broker_epoch_ == fetch.broker_epoch;
+  return log_end_ == fetch.fetch_offset && log_start_ == fetch.log_start &&
+         broker_epoch_ == fetch.broker_epoch;
 }
 
-void FollowerProgress::was_caught_up(Time at) { caught_up_at_ = std::max(caught_up_at_.value_or(at), at); }
+void FollowerProgress::was_caught_up(Time at) {
+  caught_up_at_ = std::max(caught_up_at_.value_or(at), at);
+}
 
 void FollowerProgress::cannot_write() {
   caught_up_at_.reset();

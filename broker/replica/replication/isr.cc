@@ -11,7 +11,8 @@ namespace faultline::replication {
 bool Isr::in_maximal(BrokerId id) const {
   if (contains(committed_.isr, id) || contains(doubtful_, id)) return true;
   return pending_.has_value() &&
-         std::any_of(pending_->isr.begin(), pending_->isr.end(), [&](const IsrMember& member) { return member.broker == id; });
+         std::any_of(pending_->isr.begin(), pending_->isr.end(),
+                     [&](const IsrMember& member) { return member.broker == id; });
 }
 
 BrokerIds Isr::maximal() const {
@@ -28,7 +29,8 @@ BrokerIds Isr::maximal() const {
 
 IsrProposal Isr::propose(std::vector<IsrMember> isr) {
   ENSURE(may_propose());
-  pending_ = IsrProposal{++last_number_, committed_.leader_epoch, committed_.partition_epoch, std::move(isr)};
+  pending_ = IsrProposal{++last_number_, committed_.leader_epoch, committed_.partition_epoch,
+                         std::move(isr)};
   in_flight_ = pending_->number;
   sent_again_ = false;
   return *pending_;
@@ -63,7 +65,9 @@ std::optional<IsrProposal> Isr::on_response(const IsrResponse& response) {
 }
 
 void Isr::commit(const IsrResponse& response) {
-  if (response.leader_epoch != committed_.leader_epoch || response.partition_epoch < committed_.partition_epoch) return;
+  if (response.leader_epoch != committed_.leader_epoch ||
+      response.partition_epoch < committed_.partition_epoch)
+    return;
   committed_.partition_epoch = response.partition_epoch;
   committed_.isr = response.isr;
   committed_.recovering = false;  // Every proposal declares that the leader has recovered.

@@ -8,12 +8,15 @@
 // since it may still be elected.
 //
 //   accepted            the response's ISR is committed
-//   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was done: back to the committed set.
-//                       But if the proposal was sent more than once, another copy may still arrive, and be accepted when the
-//                       member is eligible again. So its members count until another change has made every copy void. If need be,
-//                       that change only raises the partition epoch
-//   may be retried      lost, timed out, not the controller: the outcome is unknown, and the same proposal is sent again
-//   refused             anything else: the outcome is unknown, too; the maximal set stays until newer metadata come
+//   INELIGIBLE_REPLICA  the controller says that the partition epoch was right and nothing was
+//                       done: back to the committed set. But if the proposal was sent more than
+//                       once, another copy may still arrive, and be accepted when the member is
+//                       eligible again. So its members count until another change has made every
+//                       copy void. If need be, that change only raises the partition epoch
+//   may be retried      lost, timed out, not the controller: the outcome is unknown, and the same
+//                       proposal is sent again
+//   refused             anything else: the outcome is unknown, too; the maximal set stays until
+//                       newer metadata come
 #pragma once
 
 #include <cstdint>
@@ -24,7 +27,8 @@
 
 namespace faultline::replication {
 
-/// A member with the broker epoch under which it fetched: an incarnation that is gone cannot be admitted (KIP-903).
+/// A member with the broker epoch under which it fetched: an incarnation that is gone cannot be
+/// admitted (KIP-903).
 struct IsrMember {
   BrokerId broker = no_broker;
   std::int64_t broker_epoch = unknown_broker_epoch;
@@ -51,8 +55,11 @@ struct IsrResponse {
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
   BrokerIds isr;
-  std::int32_t min_insync_replicas = 0;  // The minimum that the controller used for its decision, or 0 if it is unknown.
-  bool repeated = false;  // Whether another copy of the request may still arrive. This field applies to every kind of response.
+  /// The minimum that the controller used for its decision, or 0 if it is unknown.
+  std::int32_t min_insync_replicas = 0;
+  /// Whether another copy of the request may still arrive. This field applies to every kind of
+  /// response.
+  bool repeated = false;
 };
 
 class Isr {
@@ -62,11 +69,14 @@ class Isr {
   const PartitionState& committed() const { return committed_; }
   bool in_maximal(BrokerId id) const;
   BrokerIds maximal() const;
-  /// Whether a new proposal may be made: none is under way, and none is left whose outcome is unknown.
+  /// Whether a new proposal may be made: none is under way, and none is left whose outcome is
+  /// unknown.
   bool may_propose() const { return !in_flight_.has_value() && !pending_.has_value(); }
   /// Returns whether the leader must make a proposal, even if the proposal only repeats the
   /// committed ISR.
-  bool must_propose() const { return may_propose() && (!doubtful_.empty() || committed_.recovering); }
+  bool must_propose() const {
+    return may_propose() && (!doubtful_.empty() || committed_.recovering);
+  }
   /// Returns the number of the request that has no response yet.
   std::optional<std::uint64_t> in_flight() const { return in_flight_; }
 
@@ -82,10 +92,12 @@ class Isr {
   void settle();
 
   PartitionState committed_;
-  std::optional<IsrProposal> pending_;  // The members of this proposal count towards the maximal ISR.
+  /// The members of this proposal count towards the maximal ISR.
+  std::optional<IsrProposal> pending_;
   std::optional<std::uint64_t> in_flight_;  // The number of the request that has no response yet.
-  bool sent_again_ = false;  // Whether pending_ was sent more than once.
-  BrokerIds doubtful_;  // The members of earlier proposals whose duplicates the controller may still accept.
+  bool sent_again_ = false;                 // Whether pending_ was sent more than once.
+  /// The members of earlier proposals whose duplicates the controller may still accept.
+  BrokerIds doubtful_;
   std::uint64_t last_number_ = 0;
 };
 

@@ -9,8 +9,9 @@
 
 namespace faultline::replication {
 
-Leader::Leader(const LeaderConfig& config, const PartitionState& committed, const BrokerStatuses& brokers,
-               std::int64_t epoch_start, std::int64_t high_watermark, const LeaderLog& log, Time now)
+Leader::Leader(const LeaderConfig& config, const PartitionState& committed,
+               const BrokerStatuses& brokers, std::int64_t epoch_start, std::int64_t high_watermark,
+               const LeaderLog& log, Time now)
     : config_(config),
       brokers_(brokers),
       epoch_start_(epoch_start),
@@ -21,7 +22,8 @@ Leader::Leader(const LeaderConfig& config, const PartitionState& committed, cons
       high_watermark_(std::clamp(high_watermark, std::min(log.start, log.end), log.end)) {
   ENSURE(epoch_start <= log.durable_end);
   for (const BrokerId id : committed.replicas) {
-    if (id != config.self) followers_.emplace(id, FollowerProgress::at_election(contains(committed.isr, id), now));
+    if (id != config.self)
+      followers_.emplace(id, FollowerProgress::at_election(contains(committed.isr, id), now));
   }
 }
 
@@ -32,7 +34,8 @@ bool Leader::knows(const FollowerFetch& fetch) const {
   return fetch.broker_epoch >= broker->second.epoch;
 }
 
-LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now) {
+LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log,
+                              Time now) {
   ENSURE(knows(fetch));
   log_ = log;
   FollowerProgress& follower = followers_.at(fetch.replica);
@@ -48,16 +51,19 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
 
 bool Leader::is_at_rest(const FollowerFetch& fetch) const {
   if (!knows(fetch) || !contains(isr_.committed().isr, fetch.replica)) return false;
-  return followers_.at(fetch.replica).is_repeated_by(fetch) && fetch.fetch_offset == log_.end && high_watermark_ == log_.end;
+  return followers_.at(fetch.replica).is_repeated_by(fetch) && fetch.fetch_offset == log_.end &&
+         high_watermark_ == log_.end;
 }
 
 void Leader::rested_until(const FollowerFetch& fetch, Time at) {
   const auto follower = followers_.find(fetch.replica);
-  if (follower != followers_.end() && follower->second.is_repeated_by(fetch)) follower->second.was_caught_up(at);
+  if (follower != followers_.end() && follower->second.is_repeated_by(fetch))
+    follower->second.was_caught_up(at);
 }
 
 LeaderEffects Leader::cannot_write(BrokerId follower, Time now) {
-  if (bug(bugs::full_disk_duplicates)) return {};  // Known bug: the leader waits for the full lag time.
+  // Known bug: the leader waits for the full lag time.
+  if (bug(bugs::full_disk_duplicates)) return {};
   reachable(probes::follower_cannot_write, follower);
   followers_.at(follower).cannot_write();
   return settle(now);
@@ -78,7 +84,8 @@ LeaderEffects Leader::tick(Time now) {
     for (const auto& [id, follower] : followers_) {
       if (!contains(isr_.committed().isr, id)) continue;
       const bool has_all = follower.log_end().value_or(-1) >= log_.end;
-      ENSURE(has_all || (follower.caught_up_at() && now - *follower.caught_up_at() <= config_.lag_time_max));
+      ENSURE(has_all ||
+             (follower.caught_up_at() && now - *follower.caught_up_at() <= config_.lag_time_max));
     }
   }
   return effects;
@@ -87,25 +94,31 @@ LeaderEffects Leader::tick(Time now) {
 LeaderEffects Leader::on_response(const IsrResponse& response, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;
-  // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be committed without them.
-  const bool news = response.kind == IsrResponse::Kind::accepted && response.partition_epoch > learned_epoch_;
+  // Replicas that have left the ISR while it was below this minimum stay eligible: nothing may be
+  // committed without them.
+  const bool news =
+      response.kind == IsrResponse::Kind::accepted && response.partition_epoch > learned_epoch_;
   if (news) told_ = {response.min_insync_replicas, response.partition_epoch};
   effects.propose = isr_.on_response(response);
   effects.watermark_moved = advance_watermark(now);
   effects.isr_changed = isr_.committed().partition_epoch != before;
   // A replica that was ineligible a moment ago is still ineligible, so the next proposal waits for
   // a fetch, a tick or newer metadata.
-  if (!effects.propose && response.kind != IsrResponse::Kind::ineligible_replica) effects.propose = propose_change(now);
+  if (!effects.propose && response.kind != IsrResponse::Kind::ineligible_replica)
+    effects.propose = propose_change(now);
   return effects;
 }
 
-LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insync_replicas, Time now) {
+LeaderEffects Leader::learned(const PartitionState& state, std::int32_t min_insync_replicas,
+                              Time now) {
   const bool other_minimum = learn_minimum(state, min_insync_replicas);
   const bool newer = isr_.learned(state);
   for (const BrokerId id : isr_.committed().replicas) {
     if (id != config_.self) followers_.try_emplace(id);
   }
-  std::erase_if(followers_, [&](const auto& entry) { return !contains(isr_.committed().replicas, entry.first); });
+  std::erase_if(followers_, [&](const auto& entry) {
+    return !contains(isr_.committed().replicas, entry.first);
+  });
   forget_old_incarnations(now);
   LeaderEffects effects = settle(now);
   effects.isr_changed = newer || other_minimum;
@@ -127,7 +140,9 @@ bool Leader::learn_minimum(const PartitionState& state, std::int32_t min_insync_
 void Leader::forget_old_incarnations(Time now) {
   for (auto& [id, follower] : followers_) {
     const auto broker = brokers_.find(id);
-    if (broker == brokers_.end() || follower.broker_epoch().value_or(unknown_broker_epoch) == unknown_broker_epoch) continue;
+    if (broker == brokers_.end() ||
+        follower.broker_epoch().value_or(unknown_broker_epoch) == unknown_broker_epoch)
+      continue;
     if (broker->second.epoch > *follower.broker_epoch()) {
       follower = FollowerProgress::at_election(contains(isr_.committed().isr, id), now);
     }
@@ -152,7 +167,8 @@ bool Leader::advance_watermark(Time now) {
   std::int64_t least = log_.durable_end;
   for (const auto& [id, follower] : followers_) {
     const bool waited_for =
-        isr_.in_maximal(id) || (follower.caught_up(log_.end, now, config_.lag_time_max) && may_join(id, follower));
+        isr_.in_maximal(id) ||
+        (follower.caught_up(log_.end, now, config_.lag_time_max) && may_join(id, follower));
     if (waited_for) least = std::min(least, follower.log_end().value_or(-1));
   }
   if (least <= high_watermark_) return false;
@@ -164,14 +180,18 @@ bool Leader::advance_watermark(Time now) {
 // KIP-903).
 bool Leader::may_join(BrokerId id, const FollowerProgress& progress) const {
   const auto broker = brokers_.find(id);
-  if (broker == brokers_.end() || broker->second.fenced || broker->second.shutting_down) return false;
+  if (broker == brokers_.end() || broker->second.fenced || broker->second.shutting_down)
+    return false;
   if (!progress.broker_epoch().has_value()) return false;
-  return *progress.broker_epoch() == unknown_broker_epoch || *progress.broker_epoch() == broker->second.epoch;
+  return *progress.broker_epoch() == unknown_broker_epoch ||
+         *progress.broker_epoch() == broker->second.epoch;
 }
 
 // A follower must have reached the leader's log start. Otherwise records that a client has deleted
 // could be read again when that follower leads.
-bool Leader::has_log_start(const FollowerProgress& progress) const { return progress.log_start().value_or(-1) >= log_.start; }
+bool Leader::has_log_start(const FollowerProgress& progress) const {
+  return progress.log_start().value_or(-1) >= log_.start;
+}
 
 // While the ISR is below the minimum, replicas that have left the ISR may still be eligible, and
 // may lead when they return.
@@ -190,7 +210,8 @@ std::optional<std::int64_t> Leader::low_watermark() const {
 
 bool Leader::lags(BrokerId id, Time now) const {
   const auto follower = followers_.find(id);
-  return follower == followers_.end() || !follower->second.caught_up(log_.end, now, config_.lag_time_max);
+  return follower == followers_.end() ||
+         !follower->second.caught_up(log_.end, now, config_.lag_time_max);
 }
 
 bool Leader::belongs(BrokerId id, Time now) const {
@@ -207,7 +228,8 @@ bool Leader::belongs(BrokerId id, Time now) const {
 // If a follower has not fetched from this leader yet, its broker epoch comes from the metadata.
 IsrMember Leader::member(BrokerId id) const {
   const auto follower = followers_.find(id);
-  if (follower != followers_.end() && follower->second.broker_epoch()) return {id, *follower->second.broker_epoch()};
+  if (follower != followers_.end() && follower->second.broker_epoch())
+    return {id, *follower->second.broker_epoch()};
   const auto broker = brokers_.find(id);
   return {id, broker == brokers_.end() ? unknown_broker_epoch : broker->second.epoch};
 }
@@ -215,8 +237,11 @@ IsrMember Leader::member(BrokerId id) const {
 std::optional<IsrProposal> Leader::propose_change(Time now) {
   if (!isr_.may_propose()) return std::nullopt;
   const PartitionState& committed = isr_.committed();
-  const auto stays_as_it_is = [&](BrokerId id) { return belongs(id, now) == contains(committed.isr, id); };
-  if (std::ranges::all_of(committed.replicas, stays_as_it_is) && !isr_.must_propose()) return std::nullopt;
+  const auto stays_as_it_is = [&](BrokerId id) {
+    return belongs(id, now) == contains(committed.isr, id);
+  };
+  if (std::ranges::all_of(committed.replicas, stays_as_it_is) && !isr_.must_propose())
+    return std::nullopt;
   std::vector<IsrMember> wanted;
   for (const BrokerId id : committed.replicas) {
     if (!stays_as_it_is(id) && belongs(id, now)) reachable(probes::isr_grows, id);

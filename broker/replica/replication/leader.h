@@ -1,10 +1,12 @@
-// Leader: the rules of the replica that leads a partition. They decide where the high watermark is, which replicas should be in
-// sync, and which produce requests are done. Leader has no log: its driver reports the log's offsets.
+// Leader: the rules of the replica that leads a partition. They decide where the high watermark is,
+// which replicas should be in sync, and which produce requests are done. Leader has no log: its
+// driver reports the log's offsets.
 //
-// The high watermark is the least of the leader's own *durable* end and the log ends of all followers that it must wait for: the
-// members of the maximal ISR, and followers that are caught up and may join it. Otherwise a follower that joins might never catch
-// up with the watermark. It moves only while the committed ISR has its minimum, and never back: a record below it is on the disks
-// of all replicas that the controller could elect.
+// The high watermark is the least of the leader's own *durable* end and the log ends of all
+// followers that it must wait for: the members of the maximal ISR, and followers that are caught up
+// and may join it. Otherwise a follower that joins might never catch up with the watermark. It
+// moves only while the committed ISR has its minimum, and never back: a record below it is on the
+// disks of all replicas that the controller could elect.
 //
 // Each leader epoch has its own Leader object. When the metadata names a new epoch, the driver
 // creates a new object, even if the same broker leads. Produce requests that were waiting in the
@@ -41,21 +43,28 @@ struct LeaderLog {
 /// Whether the records for a fetch could be read. A failed read tells nothing about the follower.
 enum class ReadOutcome : std::uint8_t { done, failed };
 
-/// What the driver has to do after a step: first wake requests that wait for the watermark or the ISR, then send.
+/// What the driver has to do after a step: first wake requests that wait for the watermark or the
+/// ISR, then send.
 struct LeaderEffects {
   bool watermark_moved = false;
-  bool isr_changed = false;  // Whether the committed ISR has changed. If so, waiting requests must check again.
+  /// Whether the committed ISR has changed. If so, waiting requests must check again.
+  bool isr_changed = false;
   std::optional<IsrProposal> propose;  // An AlterPartition request to send.
 };
 
-enum class Completion : std::uint8_t { waiting, done, not_enough_replicas_after_append, not_leader_or_follower };
+enum class Completion : std::uint8_t {
+  waiting,
+  done,
+  not_enough_replicas_after_append,
+  not_leader_or_follower
+};
 
 class Leader {
  public:
   /// Requires: the log has durably recorded the epoch at `epoch_start`. `brokers` outlives this
   /// object and is updated before learned() is called.
-  Leader(const LeaderConfig& config, const PartitionState& committed, const BrokerStatuses& brokers, std::int64_t epoch_start,
-         std::int64_t high_watermark, const LeaderLog& log, Time now);
+  Leader(const LeaderConfig& config, const PartitionState& committed, const BrokerStatuses& brokers,
+         std::int64_t epoch_start, std::int64_t high_watermark, const LeaderLog& log, Time now);
 
   // --- inputs ---
 
@@ -64,7 +73,8 @@ class Leader {
   bool knows(const FollowerFetch& fetch) const;
   /// Reports that a follower's fetch was served. Do not call this function for a diverging fetch.
   /// Requires: knows(fetch).
-  LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log, Time now);
+  LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log,
+                        Time now);
   /// Returns whether serving this fetch again would change only the time at which the follower was
   /// caught up. That holds if the follower is in sync and has the whole log, and the whole log is
   /// committed. A fetch session does not read such a partition (KIP-227).
@@ -73,7 +83,8 @@ class Leader {
   /// this before reporting that the log end has moved. Otherwise a follower of an idle partition
   /// would seem to lag at the first write.
   void rested_until(const FollowerFetch& fetch, Time at);
-  /// A follower has reported that it cannot write: it leaves the ISR if it lacks records. Requires: it is a follower.
+  /// A follower has reported that it cannot write: it leaves the ISR if it lacks records. Requires:
+  /// it is a follower.
   LeaderEffects cannot_write(BrokerId follower, Time now);
   /// Something was appended or has become durable.
   LeaderEffects log_moved(const LeaderLog& log, Time now);
@@ -101,8 +112,9 @@ class Leader {
   /// leader returned.
   bool latest_offset_known() const { return high_watermark_ >= epoch_start_; }
   const std::map<BrokerId, FollowerProgress>& followers() const { return followers_; }
-  /// The least log start of all replicas that may lead next: this one, those that are or may be in the ISR, could join it soon,
-  /// or may be in the ELR. No record below it can come back with another leader. Nothing while one of them has not fetched yet.
+  /// The least log start of all replicas that may lead next: this one, those that are or may be in
+  /// the ISR, could join it soon, or may be in the ELR. No record below it can come back with
+  /// another leader. Nothing while one of them has not fetched yet.
   /// Source: Kafka's Partition.lowWatermarkIfLeader, which takes the live replicas.
   std::optional<std::int64_t> low_watermark() const;
 
@@ -111,7 +123,8 @@ class Leader {
   void check_invariants() const;
 
  private:
-  /// The minimum by which the controller has decided about the ISR. It may be newer than this broker's metadata.
+  /// The minimum by which the controller has decided about the ISR. It may be newer than this
+  /// broker's metadata.
   struct ToldMinimum {
     std::int32_t min_insync_replicas = 0;
     /// The epoch of that decision. Metadata from this epoch on have the minimum, too.
@@ -137,7 +150,7 @@ class Leader {
   const std::int64_t epoch_start_;
   // Volatile.
   std::int32_t min_insync_replicas_;  // The minimum according to this broker's metadata.
-  std::int32_t learned_epoch_;  // The partition epoch according to this broker's metadata.
+  std::int32_t learned_epoch_;        // The partition epoch according to this broker's metadata.
   ToldMinimum told_;
   LeaderLog log_;
   Isr isr_;

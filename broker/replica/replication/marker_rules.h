@@ -4,9 +4,11 @@
 //
 //   an older producer epoch, or coordinator epoch   refused (KIP-98)
 //   a marker that bumps the epoch (KIP-890)         a copy if the partition has that epoch already
-//   a marker that does not                          a copy if the partition has a marker of that decision, or of a later one
+//   a marker that does not                          a copy if the partition has a marker of that
+//                                                   decision, or of a later one
 //
-// The last rule is not Kafka's: docs/internals/decisions/0019-transactions.md. Followers append what their leader has appended.
+// The last rule is not Kafka's: docs/internals/decisions/0019-transactions.md. Followers append
+// what their leader has appended.
 #pragma once
 
 #include <cstdint>
@@ -19,12 +21,19 @@ struct Marker {
   ProducerId producer_id = -1;
   std::int16_t epoch = -1;
   bool commit = false;
-  bool bumps_epoch = false;  // Whether the marker has a higher epoch than the transaction's batches.
+  /// Whether the marker has a higher epoch than the transaction's batches.
+  bool bumps_epoch = false;
   MarkerSource source{};
-  bool by_operator = false;  // An operator's marker may end the open transaction of its epoch, and has no other effect.
+  /// An operator's marker may end the open transaction of its epoch, and has no other effect.
+  bool by_operator = false;
 };
 
-enum class MarkerVerdict : std::uint8_t { append, needless, invalid_producer_epoch, coordinator_fenced };
+enum class MarkerVerdict : std::uint8_t {
+  append,
+  needless,
+  invalid_producer_epoch,
+  coordinator_fenced
+};
 
 /// `entry` is the state of the marker's producer, or nullptr.
 MarkerVerdict check_marker(const Marker& marker, const ProducerEntry* entry);

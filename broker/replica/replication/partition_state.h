@@ -17,7 +17,9 @@ inline constexpr BrokerId no_broker = -1;
 /// Fetches of old versions have no broker epoch, and it is not checked.
 inline constexpr std::int64_t unknown_broker_epoch = -1;
 
-inline bool contains(const BrokerIds& ids, BrokerId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
+inline bool contains(const BrokerIds& ids, BrokerId id) {
+  return std::find(ids.begin(), ids.end(), id) != ids.end();
+}
 
 /// The committed state of a partition. Epochs never decrease. The leader epoch increases with every
 /// new leader, and the partition epoch increases with every change.
@@ -27,7 +29,8 @@ struct PartitionState {
   std::int32_t partition_epoch = 0;
   BrokerIds replicas;  // The replicas, in order of preference.
   BrokerIds isr;
-  bool recovering = false;  // Whether the leader was elected uncleanly and has not yet reported the end of its recovery.
+  /// Whether the leader was elected uncleanly and has not yet reported the end of its recovery.
+  bool recovering = false;
 
   bool operator==(const PartitionState&) const = default;
 };
@@ -43,7 +46,8 @@ using BrokerStatuses = std::map<BrokerId, BrokerStatus>;
 
 /// Returns how many in-sync replicas a partition needs to commit. If the topic's minimum exceeds
 /// its number of replicas, all replicas are needed.
-/// Leaders (watermark, acks=all) and the controller (eligible leader replicas, KIP-966) use this one definition.
+/// Leaders (watermark, acks=all) and the controller (eligible leader replicas, KIP-966) use this
+/// one definition.
 inline std::size_t effective_min_isr(std::int32_t min_insync_replicas, std::size_t replica_count) {
   return std::clamp<std::size_t>(static_cast<std::size_t>(std::max(min_insync_replicas, 1)), 1,
                                  std::max<std::size_t>(replica_count, 1));

@@ -18,9 +18,9 @@ void ProducerEntry::remember(const RememberedBatch& batch) {
 }
 
 bool ProducerEntry::operator==(const ProducerEntry& other) const {
-  return epoch == other.epoch && last_offset == other.last_offset && transaction_start == other.transaction_start &&
-         last_marker == other.last_marker && unnumbered_ms == other.unnumbered_ms &&
-         std::ranges::equal(batches(), other.batches());
+  return epoch == other.epoch && last_offset == other.last_offset &&
+         transaction_start == other.transaction_start && last_marker == other.last_marker &&
+         unnumbered_ms == other.unnumbered_ms && std::ranges::equal(batches(), other.batches());
 }
 
 ProducerVerdict ProducerStates::check(const ProducerBatch& batch) const {
@@ -35,14 +35,16 @@ ProducerVerdict ProducerStates::check(const ProducerBatch& batch) const {
   if (bug(bugs::redpanda_3039)) may_be_retry = false;
   if (may_be_retry) {
     for (const RememberedBatch& known : entry.batches()) {
-      const bool same = known.first_sequence == batch.first_sequence && known.last_sequence == batch.last_sequence;
+      const bool same = known.first_sequence == batch.first_sequence &&
+                        known.last_sequence == batch.last_sequence;
       if (same) return DuplicateBatch{known};
     }
   }
 
   if (entry.transaction_start && !batch.transactional) return ProducerError::transaction_open;
   const bool starts = !same_epoch || entry.batches().empty();
-  const std::int32_t expected = starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
+  const std::int32_t expected =
+      starts ? 0 : sequence_after(entry.batches().back().last_sequence, 1);
   if (batch.first_sequence != expected) return ProducerError::out_of_order_sequence;
   return AcceptBatch{};
 }
@@ -51,8 +53,9 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   ENSURE(batch.producer_id >= 0);
   const auto [iterator, fresh] = entries_.try_emplace(batch.producer_id);
   ProducerEntry& entry = iterator->second;
-  undo_.push_back({batch.last_offset, batch.producer_id, fresh ? std::nullopt : std::optional(entry), batch.epoch,
-                   batch.first_sequence, batch.last_sequence});
+  undo_.push_back({batch.last_offset, batch.producer_id,
+                   fresh ? std::nullopt : std::optional(entry), batch.epoch, batch.first_sequence,
+                   batch.last_sequence});
 
   if (entry.epoch != batch.epoch) {
     entry.epoch = batch.epoch;
@@ -62,12 +65,14 @@ void ProducerStates::appended(const ProducerBatch& batch, Time now) {
   if (batch.marker || batch.first_sequence < 0) {
     entry.unnumbered_ms = batch.timestamp_ms;
   } else {
-    entry.remember({batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset, batch.timestamp_ms});
+    entry.remember({batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset,
+                    batch.timestamp_ms});
   }
 
   if (batch.marker) {
     if (entry.transaction_start)
-      transactions_.end({batch.producer_id, *entry.transaction_start, batch.last_offset, batch.aborts});
+      transactions_.end(
+          {batch.producer_id, *entry.transaction_start, batch.last_offset, batch.aborts});
     entry.transaction_start.reset();
     entry.last_marker = batch.source;
   } else if (batch.transactional && !entry.transaction_start) {
@@ -85,7 +90,9 @@ void ProducerStates::settle(std::int64_t offset) {
 std::vector<ProducerBatch> ProducerStates::numbered_from(std::int64_t end) const {
   std::vector<ProducerBatch> batches;
   for (auto undo = undo_.rbegin(); undo != undo_.rend() && undo->last_offset >= end; ++undo) {
-    if (undo->first_sequence >= 0) batches.push_back({undo->producer_id, undo->epoch, undo->first_sequence, undo->last_sequence});
+    if (undo->first_sequence >= 0)
+      batches.push_back(
+          {undo->producer_id, undo->epoch, undo->first_sequence, undo->last_sequence});
   }
   return batches;
 }
@@ -156,7 +163,8 @@ void ProducerStates::put(ProducerId id, const ProducerEntry& entry, Time now) {
   last_seen_[id] = now;
 }
 
-void ProducerStates::restore(ProducerEntries entries, Time now, std::span<const EndedTransaction> ended) {
+void ProducerStates::restore(ProducerEntries entries, Time now,
+                             std::span<const EndedTransaction> ended) {
   entries_ = std::move(entries);
   undo_.clear();
   last_seen_.clear();

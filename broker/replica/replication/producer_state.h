@@ -17,8 +17,9 @@
 //
 // A batch that follows a refused batch is deferred before these rules apply (refused_batches.h).
 //
-// The state is a function of the log: it changes with each append, is undone when the append is taken back, and can be rebuilt
-// from the batches. Followers do not check again what the leader has accepted.
+// The state is a function of the log: it changes with each append, is undone when the append is
+// taken back, and can be rebuilt from the batches. Followers do not check again what the leader has
+// accepted.
 #pragma once
 
 #include <array>
@@ -39,7 +40,8 @@ namespace faultline::replication {
 /// How many batches of a producer are remembered: as many as a client may have in flight.
 inline constexpr std::size_t remembered_batches = 5;
 
-/// Which coordinator has sent a marker, and for which decision in its log; -1 where that is not known.
+/// Which coordinator has sent a marker, and for which decision in its log; -1 where that is not
+/// known.
 struct MarkerSource {
   std::int32_t coordinator_epoch = -1;
   std::int64_t decision_offset = -1;
@@ -57,8 +59,9 @@ struct ProducerBatch {
   std::int64_t last_offset = 0;
   std::int64_t timestamp_ms = -1;
   bool transactional = false;
-  bool marker = false;  // Whether this is a control batch, which ends a transaction and has no sequence.
-  bool aborts = false;  // Whether the marker aborts its transaction.
+  /// Whether this is a control batch, which ends a transaction and has no sequence.
+  bool marker = false;
+  bool aborts = false;    // Whether the marker aborts its transaction.
   MarkerSource source{};  // This field applies only to markers.
 };
 
@@ -67,7 +70,8 @@ struct RememberedBatch {
   std::int32_t last_sequence = 0;
   std::int64_t base_offset = 0;
   std::int64_t last_offset = 0;
-  std::int64_t timestamp_ms = -1;  // The stored timestamp, which is the append time if the topic uses append times.
+  /// The stored timestamp, which is the append time if the topic uses append times.
+  std::int64_t timestamp_ms = -1;
 
   bool operator==(const RememberedBatch&) const = default;
 };
@@ -78,7 +82,8 @@ class ProducerEntry {
   std::int64_t last_offset = -1;  // The end of the producer's newest batch or marker.
   std::optional<std::int64_t> transaction_start;  // The first offset of the open transaction.
   MarkerSource last_marker;
-  std::int64_t unnumbered_ms = -1;  // The timestamp of the producer's newest batch without a sequence.
+  /// The timestamp of the producer's newest batch without a sequence.
+  std::int64_t unnumbered_ms = -1;
 
   /// Returns the remembered batches, oldest first.
   std::span<const RememberedBatch> batches() const { return std::span(batches_).first(count_); }
@@ -96,7 +101,11 @@ struct AcceptBatch {};
 struct DuplicateBatch {
   RememberedBatch original;
 };
-enum class ProducerError : std::uint8_t { invalid_producer_epoch, out_of_order_sequence, transaction_open };
+enum class ProducerError : std::uint8_t {
+  invalid_producer_epoch,
+  out_of_order_sequence,
+  transaction_open
+};
 using ProducerVerdict = std::variant<AcceptBatch, DuplicateBatch, ProducerError>;
 
 using ProducerEntries = std::map<ProducerId, ProducerEntry>;
@@ -106,7 +115,8 @@ class ProducerStates {
   /// Whether to accept a client's batch, before it is appended. Changes nothing.
   ProducerVerdict check(const ProducerBatch& batch) const;
 
-  /// A batch has been appended, by a client or by replication, or was found in the log. Requires: batch.producer_id >= 0.
+  /// A batch has been appended, by a client or by replication, or was found in the log. Requires:
+  /// batch.producer_id >= 0.
   void appended(const ProducerBatch& batch, Time now);
 
   /// After this call, only a truncation can take back appends below `offset`.
@@ -117,8 +127,8 @@ class ProducerStates {
   std::vector<ProducerBatch> numbered_from(std::int64_t end) const;
 
   /// Appends from `end` on were taken back, or truncated.
-  /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must be read back from the log.
-  /// None if `end` is at or above the settled offset.
+  /// Returns: the producers whose earlier state is not known any more. They are forgotten, and must
+  /// be read back from the log. None if `end` is at or above the settled offset.
   std::vector<ProducerId> take_back(std::int64_t end);
 
   /// Forgets producers that have been idle for `age`, except those with an unstable transaction.
@@ -155,7 +165,7 @@ class ProducerStates {
   ProducerEntries entries_;
   TransactionIndex transactions_;
   std::map<ProducerId, Time> last_seen_;  // This map has the same keys as entries_.
-  std::deque<Undo> undo_;  // The undo records, in offset order.
+  std::deque<Undo> undo_;                 // The undo records, in offset order.
 };
 
 }  // namespace faultline::replication

@@ -23,7 +23,8 @@ struct ReplicaView {
 
 /// `in_sync` are the members of the committed ISR with the leader first.
 /// Returns: nothing if the consumer should stay with the leader.
-std::optional<BrokerId> preferred_read_replica(std::string_view client_rack, std::int64_t fetch_offset,
+std::optional<BrokerId> preferred_read_replica(std::string_view client_rack,
+                                               std::int64_t fetch_offset,
                                                const std::vector<ReplicaView>& in_sync);
 
 }  // namespace faultline::replication

@@ -7,7 +7,8 @@ namespace {
 
 // Sequence numbers wrap around, so the shorter distance between two numbers decides their order.
 bool sequence_precedes(std::int32_t earlier, std::int32_t later) {
-  const std::uint32_t distance = (static_cast<std::uint32_t>(later) - static_cast<std::uint32_t>(earlier)) & INT32_MAX;
+  const std::uint32_t distance =
+      (static_cast<std::uint32_t>(later) - static_cast<std::uint32_t>(earlier)) & INT32_MAX;
   return distance != 0 && distance <= INT32_MAX / 2;
 }
 
@@ -23,7 +24,8 @@ void RefusedBatches::refused(const ProducerStream& stream, SequenceRange batch) 
   if (sequence_precedes(entry.missing.last, batch.last)) entry.missing.last = batch.last;
 
   // The client is still sending an earlier batch, so it has not abandoned the deferred batch.
-  if (entry.oldest_deferred && sequence_precedes(batch.first, entry.oldest_deferred->sequence)) entry.oldest_deferred.reset();
+  if (entry.oldest_deferred && sequence_precedes(batch.first, entry.oldest_deferred->sequence))
+    entry.oldest_deferred.reset();
 
   by_turn_.erase(entry.turn);
   entry.turn = ++last_turn_;
@@ -65,14 +67,16 @@ bool RefusedBatches::defers(const ProducerStream& stream, std::int32_t first_seq
   std::optional<Deferred>& oldest = found->second.oldest_deferred;
   if (oldest && oldest->sequence == first_sequence) {
     oldest->last_seen = now;
-    if (now - oldest->first_seen < (found->second.is_presumed ? presumed_for : abandoned_after)) return true;
+    if (now - oldest->first_seen < (found->second.is_presumed ? presumed_for : abandoned_after))
+      return true;
     forget(found);
     return false;
   }
 
   // The client may have given up the oldest deferred batch too.
   const bool is_oldest = !oldest || sequence_precedes(first_sequence, oldest->sequence);
-  if (is_oldest || now - oldest->last_seen >= abandoned_after) oldest = Deferred{first_sequence, now, now};
+  if (is_oldest || now - oldest->last_seen >= abandoned_after)
+    oldest = Deferred{first_sequence, now, now};
   return true;
 }
 

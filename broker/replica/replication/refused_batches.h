@@ -1,4 +1,5 @@
-// RefusedBatches: the batches of idempotent producers that a broker has refused, and that their clients will send again.
+// RefusedBatches: the batches of idempotent producers that a broker has refused, and that their
+// clients will send again.
 //
 // A client has up to five batches of a partition in flight. If the first batch is refused for a
 // reason that ends at once, the next batch arrives after a gap in the sequence. The producer state
@@ -11,8 +12,8 @@
 // oldest batch. So when the oldest deferred batch keeps arriving for `abandoned_after`, and no
 // earlier batch arrives, the producer state decides about it.
 //
-// The table belongs to the broker and has topics by name, because a batch can be refused before its partition exists here.
-// docs/internals/decisions/0024-full-disks.md has the alternatives.
+// The table belongs to the broker and has topics by name, because a batch can be refused before its
+// partition exists here. docs/internals/decisions/0024-full-disks.md has the alternatives.
 #pragma once
 
 #include <cstddef>
@@ -55,14 +56,16 @@ class RefusedBatches {
 
   /// Records that the batch got a retriable error, or that its append was taken back.
   void refused(const ProducerStream& stream, SequenceRange batch);
-  /// The batches before `first_sequence` may have been refused by another broker. Does nothing if a refusal is known.
+  /// The batches before `first_sequence` may have been refused by another broker. Does nothing if a
+  /// refusal is known.
   void presume_refused(const ProducerStream& stream, std::int32_t first_sequence);
   /// The log has the stream up to `last_sequence`.
   void stored(const ProducerStream& stream, std::int32_t last_sequence);
   /// The refusals under the name `from` were of the partition that is now known as `to`.
   void rename(const ProducerStream& from, const ProducerStream& to);
 
-  /// Whether a batch has to wait for an earlier one. Ask only about a batch that does not continue what the log has.
+  /// Whether a batch has to wait for an earlier one. Ask only about a batch that does not continue
+  /// what the log has.
   bool defers(const ProducerStream& stream, std::int32_t first_sequence, Time now);
 
   bool contains(const ProducerStream& stream) const { return streams_.contains(stream); }

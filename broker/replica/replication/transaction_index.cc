@@ -24,12 +24,14 @@ void TransactionIndex::watermark_reached(std::int64_t high_watermark) {
 void TransactionIndex::cut(std::int64_t end) {
   std::erase_if(unstable_, [&](const auto& item) { return item.second.marker_offset >= end; });
   first_by_marker_.erase(first_by_marker_.lower_bound(end), first_by_marker_.end());
-  std::erase_if(aborted_, [&](const EndedTransaction& aborted) { return aborted.marker_offset >= end; });
+  std::erase_if(aborted_,
+                [&](const EndedTransaction& aborted) { return aborted.marker_offset >= end; });
 }
 
 void TransactionIndex::drop_before(std::int64_t log_start) {
   watermark_reached(log_start);
-  std::erase_if(aborted_, [&](const EndedTransaction& aborted) { return aborted.marker_offset < log_start; });
+  std::erase_if(aborted_,
+                [&](const EndedTransaction& aborted) { return aborted.marker_offset < log_start; });
 }
 
 std::int64_t TransactionIndex::last_stable_offset(std::int64_t high_watermark) const {
@@ -39,14 +41,18 @@ std::int64_t TransactionIndex::last_stable_offset(std::int64_t high_watermark) c
   return high_watermark;
 }
 
-const EndedTransaction* TransactionIndex::aborted_at(ProducerId producer_id, std::int64_t offset) const {
+const EndedTransaction* TransactionIndex::aborted_at(ProducerId producer_id,
+                                                     std::int64_t offset) const {
   const auto next = aborted_.lower_bound({producer_id, 0, offset});
-  return next != aborted_.end() && next->producer_id == producer_id && next->first_offset <= offset ? &*next : nullptr;
+  return next != aborted_.end() && next->producer_id == producer_id && next->first_offset <= offset
+             ? &*next
+             : nullptr;
 }
 
 std::set<ProducerId> TransactionIndex::unstable_producers() const {
   std::set<ProducerId> producers;
-  for (const auto& [first_offset, transaction] : unstable_) producers.insert(transaction.producer_id);
+  for (const auto& [first_offset, transaction] : unstable_)
+    producers.insert(transaction.producer_id);
   return producers;
 }
 

@@ -1,8 +1,10 @@
-// TransactionIndex: what readers of committed records have to know of one partition's transactions (KIP-98).
+// TransactionIndex: what readers of committed records have to know of one partition's transactions
+// (KIP-98).
 //
-// A transaction is *unstable* from its first batch until the high watermark has passed its marker. The first offset of the
-// oldest unstable transaction is the last stable offset. After that a committed transaction is forgotten. An aborted one is
-// remembered for as long as the log has its marker, because consumers must be told to skip its records.
+// A transaction is *unstable* from its first batch until the high watermark has passed its marker.
+// The first offset of the oldest unstable transaction is the last stable offset. After that a
+// committed transaction is forgotten. An aborted one is remembered for as long as the log has its
+// marker, because consumers must be told to skip its records.
 #pragma once
 
 #include <cstddef>
@@ -38,7 +40,9 @@ class TransactionIndex {
   void drop_before(std::int64_t log_start);
   /// Call this when compaction has removed this marker. The transaction's records were removed
   /// earlier.
-  void forget_aborted(ProducerId producer_id, std::int64_t marker_offset) { aborted_.erase({producer_id, 0, marker_offset}); }
+  void forget_aborted(ProducerId producer_id, std::int64_t marker_offset) {
+    aborted_.erase({producer_id, 0, marker_offset});
+  }
 
   std::int64_t last_stable_offset(std::int64_t high_watermark) const;
   /// Returns the aborted transaction that contains the producer's batch or marker at `offset`, or

@@ -31,15 +31,17 @@ Outcome<> Access::require(Operation operation, ResourceType type, std::string_vi
   if (allows(operation, type, name)) return {};
   constexpr std::size_t logged_name_bytes_max = 256;
   const std::string kind(to_string(type));
-  trace_.emit(denied_point, {{"principal", requester_.principal},
-                             {"host", requester_.host},
-                             {"operation", to_string(operation)},
-                             {"resource", kind + ":" + std::string(name.substr(0, logged_name_bytes_max))}});
-  return ApiError(denial_of(type),
-                  "the ACLs do not allow " + std::string(to_string(operation)) + " on this " + kind + " resource");
+  trace_.emit(denied_point,
+              {{"principal", requester_.principal},
+               {"host", requester_.host},
+               {"operation", to_string(operation)},
+               {"resource", kind + ":" + std::string(name.substr(0, logged_name_bytes_max))}});
+  return ApiError(denial_of(type), "the ACLs do not allow " + std::string(to_string(operation)) +
+                                       " on this " + kind + " resource");
 }
 
-Outcome<> Access::require_on_topic(Operation operation, std::string_view name, const Uuid& id) const {
+Outcome<> Access::require_on_topic(Operation operation, std::string_view name,
+                                   const Uuid& id) const {
   if (id.is_zero()) return require(operation, ResourceType::topic, name);
   const metadata::TopicImage* topic = image_.topic(id);
   if (topic == nullptr) return ApiError(ErrorCode::unknown_topic_id);
@@ -48,9 +50,11 @@ Outcome<> Access::require_on_topic(Operation operation, std::string_view name, c
 
 void Access::restrict(std::int32_t& operations, ResourceType type, std::string_view name) const {
   if (operations == INT32_MIN) return;
-  for (int code = static_cast<int>(Operation::read); code <= static_cast<int>(Operation::two_phase_commit); ++code) {
+  for (int code = static_cast<int>(Operation::read);
+       code <= static_cast<int>(Operation::two_phase_commit); ++code) {
     const std::int32_t bit = 1 << code;
-    if ((operations & bit) != 0 && !allows(static_cast<Operation>(code), type, name)) operations &= ~bit;
+    if ((operations & bit) != 0 && !allows(static_cast<Operation>(code), type, name))
+      operations &= ~bit;
   }
 }
 

@@ -19,9 +19,11 @@ class Access {
  public:
   /// `authorizer` is nullptr if the sender may do everything. `pause` lets other clients run
   /// between the elements of a large request. All arguments outlive this object.
-  Access(const acl::Authorizer* authorizer, const metadata::ClusterImage& image, acl::Requester requester, Trace& trace,
-         Pause pause)
-      : authorizer_(authorizer != nullptr && authorizer->is_super_user(requester.principal) ? nullptr : authorizer),
+  Access(const acl::Authorizer* authorizer, const metadata::ClusterImage& image,
+         acl::Requester requester, Trace& trace, Pause pause)
+      : authorizer_(authorizer != nullptr && authorizer->is_super_user(requester.principal)
+                        ? nullptr
+                        : authorizer),
         image_(image),
         requester_(requester),
         trace_(trace),
@@ -33,19 +35,23 @@ class Access {
   /// Returns whether the operation is allowed. Use this where false is not a refusal: to filter a
   /// listing, or to find which of two rights the sender has.
   bool allows(Operation operation, ResourceType type, std::string_view name) const;
-  bool allows_on_cluster(Operation operation) const { return allows(operation, ResourceType::cluster, acl::cluster_name); }
+  bool allows_on_cluster(Operation operation) const {
+    return allows(operation, ResourceType::cluster, acl::cluster_name);
+  }
   bool allows_some(Operation operation, ResourceType type) const;
 
   /// Logs a refusal. Errors: TOPIC_, GROUP_, CLUSTER_ or TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
   Outcome<> require(Operation operation, ResourceType type, std::string_view name) const;
-  Outcome<> require_on_cluster(Operation operation) const { return require(operation, ResourceType::cluster, acl::cluster_name); }
+  Outcome<> require_on_cluster(Operation operation) const {
+    return require(operation, ResourceType::cluster, acl::cluster_name);
+  }
   /// Checks a topic that a request names by `id` or, if the id is zero, by `name`. An id that this
   /// node does not know is refused here, because the node may learn it before the handler looks it
   /// up. Errors: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_ID.
   Outcome<> require_on_topic(Operation operation, std::string_view name, const Uuid& id) const;
 
-  /// Clears the operations that are not allowed in a bit field of authorized operations (KIP-430). A field that the request has
-  /// not asked for stays as it is.
+  /// Clears the operations that are not allowed in a bit field of authorized operations (KIP-430).
+  /// A field that the request has not asked for stays as it is.
   void restrict(std::int32_t& operations, ResourceType type, std::string_view name) const;
 
   /// The image may change during pause().

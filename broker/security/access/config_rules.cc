@@ -8,12 +8,15 @@ namespace {
 
 /// `results` points to the list of resources in the response.
 template <class Request, class Response, class Results>
-Response screen_resources(const Screening<Request>& screening, Operation operation, Results Response::* results) {
+Response screen_resources(const Screening<Request>& screening, Operation operation,
+                          Results Response::* results) {
   const access::Access& access = screening.access;
   const auto denied = take_denied(access, screening.request.resources, [&](const auto& resource) {
     switch (static_cast<metadata::ConfigScope>(resource.resource_type)) {
-      case metadata::ConfigScope::topic: return access.require(operation, ResourceType::topic, resource.resource_name);
-      case metadata::ConfigScope::group: return access.require(operation, ResourceType::group, resource.resource_name);
+      case metadata::ConfigScope::topic:
+        return access.require(operation, ResourceType::topic, resource.resource_name);
+      case metadata::ConfigScope::group:
+        return access.require(operation, ResourceType::group, resource.resource_name);
       default: return access.require_on_cluster(operation);
     }
   });
@@ -30,16 +33,22 @@ Response screen_resources(const Screening<Request>& screening, Operation operati
 
 }  // namespace
 
-protocol::DescribeConfigsResponse describe_configs(const Screening<protocol::DescribeConfigsRequest>& screening) {
-  return screen_resources(screening, Operation::describe_configs, &protocol::DescribeConfigsResponse::results);
+protocol::DescribeConfigsResponse describe_configs(
+    const Screening<protocol::DescribeConfigsRequest>& screening) {
+  return screen_resources(screening, Operation::describe_configs,
+                          &protocol::DescribeConfigsResponse::results);
 }
 
-protocol::AlterConfigsResponse alter_configs(const Screening<protocol::AlterConfigsRequest>& screening) {
-  return screen_resources(screening, Operation::alter_configs, &protocol::AlterConfigsResponse::responses);
+protocol::AlterConfigsResponse alter_configs(
+    const Screening<protocol::AlterConfigsRequest>& screening) {
+  return screen_resources(screening, Operation::alter_configs,
+                          &protocol::AlterConfigsResponse::responses);
 }
 
-protocol::IncrementalAlterConfigsResponse alter_configs(const Screening<protocol::IncrementalAlterConfigsRequest>& screening) {
-  return screen_resources(screening, Operation::alter_configs, &protocol::IncrementalAlterConfigsResponse::responses);
+protocol::IncrementalAlterConfigsResponse alter_configs(
+    const Screening<protocol::IncrementalAlterConfigsRequest>& screening) {
+  return screen_resources(screening, Operation::alter_configs,
+                          &protocol::IncrementalAlterConfigsResponse::responses);
 }
 
 }  // namespace faultline::rule

@@ -10,7 +10,9 @@ using namespace protocol;
 using access::Access;
 
 auto take_denied_groups(const Access& access, std::vector<std::string>& ids, Operation operation) {
-  return take_denied(access, ids, [&](const std::string& id) { return access.require(operation, ResourceType::group, id); });
+  return take_denied(access, ids, [&](const std::string& id) {
+    return access.require(operation, ResourceType::group, id);
+  });
 }
 
 /// `ids` is the request's list of groups.
@@ -30,7 +32,8 @@ Response screen_descriptions(const Screening<Request>& screening, std::vector<st
   return response;
 }
 
-Outcome<> require_assigned_topics(const Access& access, const ConsumerGroupDescribeResponse::Group& group) {
+Outcome<> require_assigned_topics(const Access& access,
+                                  const ConsumerGroupDescribeResponse::Group& group) {
   for (const auto& member : group.members) {
     for (const auto* assignment : {&member.assignment, &member.target_assignment}) {
       for (const auto& topic : assignment->topic_partitions) {
@@ -47,32 +50,39 @@ Outcome<> require_assigned_topics(const Access& access, const ConsumerGroupDescr
 template <class Request, class Response = client::ResponseTo<Request>>
 Response screen_offsets(const Screening<Request>& screening, const Outcome<>& whole) {
   constexpr bool has_ids = requires(typename Request::Topic topic) { topic.topic_id; };
-  const auto denied = take_denied(screening.access, screening.request.topics, [&](const auto& topic) -> Outcome<> {
-    TRY(whole);
-    Uuid id;
-    if constexpr (has_ids) id = topic.topic_id;
-    return screening.access.require_on_topic(Operation::read, topic.name, id);
-  });
+  const auto denied =
+      take_denied(screening.access, screening.request.topics, [&](const auto& topic) -> Outcome<> {
+        TRY(whole);
+        Uuid id;
+        if constexpr (has_ids) id = topic.topic_id;
+        return screening.access.require_on_topic(Operation::read, topic.name, id);
+      });
   Response response = whole ? screening.serve_rest(screening.request.topics, denied) : Response();
   for (const auto& [topic, why] : denied) {
     auto& result = response.topics.emplace_back();
     result.name = topic.name;
     if constexpr (has_ids) result.topic_id = topic.topic_id;
-    for (const auto& partition : topic.partitions) result.partitions.push_back({partition.partition_index, why.code});
+    for (const auto& partition : topic.partitions)
+      result.partitions.push_back({partition.partition_index, why.code});
   }
   return response;
 }
 
 /// Hides the fetched offsets of topics that the sender may not see. If the request was for all
 /// topics, such a topic is removed. Otherwise its offsets are replaced with an error.
-void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>& topics, bool wants_all) {
+void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>& topics,
+                  bool wants_all) {
   std::erase_if(topics, [&](OffsetFetchResponse::Topic& topic) {
     access.pause();
     // A request can name a group twice: once for all topics, and once for some topics by id. The
     // topics that were requested by id have no name here.
-    if (wants_all && !topic.name.empty()) return !access.allows(Operation::describe, ResourceType::topic, topic.name);
-    if (const Outcome<> allowed = access.require_on_topic(Operation::describe, topic.name, topic.topic_id); !allowed) {
-      for (auto& partition : topic.partitions) partition = {partition.partition_index, -1, -1, "", allowed.error().code};
+    if (wants_all && !topic.name.empty())
+      return !access.allows(Operation::describe, ResourceType::topic, topic.name);
+    if (const Outcome<> allowed =
+            access.require_on_topic(Operation::describe, topic.name, topic.topic_id);
+        !allowed) {
+      for (auto& partition : topic.partitions)
+        partition = {partition.partition_index, -1, -1, "", allowed.error().code};
     }
     return false;
   });
@@ -81,7 +91,8 @@ void hide_offsets(const Access& access, std::vector<OffsetFetchResponse::Topic>&
 /// Before version 8 a request has one group.
 OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& screening) {
   const OffsetFetchRequest& request = screening.request;
-  const Outcome<> allowed = screening.access.require(Operation::describe, ResourceType::group, request.group_id);
+  const Outcome<> allowed =
+      screening.access.require(Operation::describe, ResourceType::group, request.group_id);
   OffsetFetchResponse response = serve_if(allowed, screening);
   if (allowed) hide_offsets(screening.access, response.topics, !request.topics);
   if (allowed || screening.version > 1 || !request.topics) return response;
@@ -99,8 +110,11 @@ OffsetFetchResponse fetch_offsets_of_one(const Screening<OffsetFetchRequest>& sc
 FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& screening) {
   constexpr Version many_keys_since = 4;
   FindCoordinatorRequest& request = screening.request;
-  const ResourceType type = request.key_type == 1 ? ResourceType::transactional_id : ResourceType::group;
-  const auto check = [&](const std::string& key) { return screening.access.require(Operation::describe, type, key); };
+  const ResourceType type =
+      request.key_type == 1 ? ResourceType::transactional_id : ResourceType::group;
+  const auto check = [&](const std::string& key) {
+    return screening.access.require(Operation::describe, type, key);
+  };
   if (screening.version < many_keys_since) {
     const Outcome<> allowed = check(request.key);
     FindCoordinatorResponse response = serve_if(allowed, screening);
@@ -108,12 +122,15 @@ FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& s
     return response;
   }
   const auto denied = take_denied(screening.access, request.coordinator_keys, check);
-  FindCoordinatorResponse response = request.coordinator_keys.empty() ? FindCoordinatorResponse() : screening.serve();
-  for (const auto& [key, why] : denied) response.coordinators.push_back({key, -1, "", -1, why.code, why.message});
+  FindCoordinatorResponse response =
+      request.coordinator_keys.empty() ? FindCoordinatorResponse() : screening.serve();
+  for (const auto& [key, why] : denied)
+    response.coordinators.push_back({key, -1, "", -1, why.code, why.message});
   return response;
 }
 
-ConsumerGroupHeartbeatResponse subscribe(const Screening<ConsumerGroupHeartbeatRequest>& screening) {
+ConsumerGroupHeartbeatResponse subscribe(
+    const Screening<ConsumerGroupHeartbeatRequest>& screening) {
   const auto check = [&access = screening.access, &request = screening.request]() -> Outcome<> {
     TRY(access.require(Operation::read, ResourceType::group, request.group_id));
     if (!request.subscribed_topic_names) return {};
@@ -130,8 +147,10 @@ DescribeGroupsResponse describe_groups(const Screening<DescribeGroupsRequest>& s
   return screen_descriptions(screening, screening.request.groups);
 }
 
-ConsumerGroupDescribeResponse describe_groups(const Screening<ConsumerGroupDescribeRequest>& screening) {
-  ConsumerGroupDescribeResponse response = screen_descriptions(screening, screening.request.group_ids);
+ConsumerGroupDescribeResponse describe_groups(
+    const Screening<ConsumerGroupDescribeRequest>& screening) {
+  ConsumerGroupDescribeResponse response =
+      screen_descriptions(screening, screening.request.group_ids);
   for (ConsumerGroupDescribeResponse::Group& group : response.groups) {
     const Outcome<> allowed = require_assigned_topics(screening.access, group);
     if (allowed) continue;
@@ -147,30 +166,36 @@ ConsumerGroupDescribeResponse describe_groups(const Screening<ConsumerGroupDescr
 ListGroupsResponse list_groups(const Screening<ListGroupsRequest>& screening) {
   ListGroupsResponse response = screening.serve();
   if (!screening.access.allows_on_cluster(Operation::describe))
-    hide(screening.access, response.groups, ResourceType::group, &ListGroupsResponse::Group::group_id);
+    hide(screening.access, response.groups, ResourceType::group,
+         &ListGroupsResponse::Group::group_id);
   return response;
 }
 
 DeleteGroupsResponse delete_groups(const Screening<DeleteGroupsRequest>& screening) {
-  const auto denied = take_denied_groups(screening.access, screening.request.groups_names, Operation::remove);
+  const auto denied =
+      take_denied_groups(screening.access, screening.request.groups_names, Operation::remove);
   DeleteGroupsResponse response = screening.serve_rest(screening.request.groups_names, denied);
   for (const auto& [id, why] : denied) response.results.push_back({id, why.code});
   return response;
 }
 
 OffsetCommitResponse commit_offsets(const Screening<OffsetCommitRequest>& screening) {
-  return screen_offsets(screening, screening.access.require(Operation::read, ResourceType::group, screening.request.group_id));
+  return screen_offsets(screening, screening.access.require(Operation::read, ResourceType::group,
+                                                            screening.request.group_id));
 }
 
 TxnOffsetCommitResponse commit_offsets(const Screening<TxnOffsetCommitRequest>& screening) {
   const Access& access = screening.access;
-  Outcome<> allowed = access.require(Operation::write, ResourceType::transactional_id, screening.request.transactional_id);
-  if (allowed) allowed = access.require(Operation::read, ResourceType::group, screening.request.group_id);
+  Outcome<> allowed = access.require(Operation::write, ResourceType::transactional_id,
+                                     screening.request.transactional_id);
+  if (allowed)
+    allowed = access.require(Operation::read, ResourceType::group, screening.request.group_id);
   return screen_offsets(screening, allowed);
 }
 
 OffsetDeleteResponse delete_offsets(const Screening<OffsetDeleteRequest>& screening) {
-  const Outcome<> allowed = screening.access.require(Operation::remove, ResourceType::group, screening.request.group_id);
+  const Outcome<> allowed =
+      screening.access.require(Operation::remove, ResourceType::group, screening.request.group_id);
   return allowed ? screen_offsets(screening, allowed) : refused(screening.request, allowed.error());
 }
 
@@ -187,7 +212,8 @@ OffsetFetchResponse fetch_offsets(const Screening<OffsetFetchRequest>& screening
     if (!group.topics) with_all_topics.insert(group.group_id);
   }
   OffsetFetchResponse response = screening.serve_rest(groups, denied);
-  for (auto& group : response.groups) hide_offsets(access, group.topics, with_all_topics.contains(group.group_id));
+  for (auto& group : response.groups)
+    hide_offsets(access, group.topics, with_all_topics.contains(group.group_id));
   for (const auto& [group, why] : denied) response.groups.push_back({group.group_id, {}, why.code});
   return response;
 }

@@ -25,21 +25,26 @@ client::ResponseTo<Request> resources_refused(const Request& request, const ApiE
 
 }  // namespace
 
-protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request, const ApiError& why) {
+protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request,
+                                            const ApiError& why) {
   protocol::AlterClientQuotasResponse response;
-  for (const auto& entry : request.entries) response.entries.push_back({why.code, why.message, entry.entity});
+  for (const auto& entry : request.entries)
+    response.entries.push_back({why.code, why.message, entry.entity});
   return response;
 }
 
-protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why) {
+protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request,
+                                       const ApiError& why) {
   return resources_refused(request, why);
 }
 
-protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why) {
+protocol::IncrementalAlterConfigsResponse refused(
+    const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why) {
   return resources_refused(request, why);
 }
 
-protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why) {
+protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request,
+                                           const ApiError& why) {
   protocol::CreatePartitionsResponse response;
   for (const auto& topic : request.topics) {
     auto& result = response.results.emplace_back();
@@ -49,7 +54,8 @@ protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsReque
   return response;
 }
 
-protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why) {
+protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request,
+                                       const ApiError& why) {
   protocol::CreateTopicsResponse response;
   for (const auto& topic : request.topics) {
     auto& result = response.topics.emplace_back();
@@ -59,7 +65,8 @@ protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& requ
   return response;
 }
 
-protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why) {
+protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request,
+                                       const ApiError& why) {
   protocol::DeleteTopicsResponse response;
   for (const auto& topic : request.topics) {
     auto& result = response.responses.emplace_back();
@@ -70,64 +77,74 @@ protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& requ
   return response;
 }
 
-protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request, const ApiError& why) {
+protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request,
+                                              const ApiError& why) {
   protocol::AlterReplicaLogDirsResponse response;
   for (const auto& directory : request.dirs) {
     for (const auto& topic : directory.topics) {
       response.results.push_back({topic.name, {}});
-      for (const std::int32_t index : topic.partitions) response.results.back().partitions.push_back({index, why.code});
+      for (const std::int32_t index : topic.partitions)
+        response.results.back().partitions.push_back({index, why.code});
     }
   }
   return response;
 }
 
-protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
-                                                    const ApiError& why) {
+protocol::AlterUserScramCredentialsResponse refused(
+    const protocol::AlterUserScramCredentialsRequest& request, const ApiError& why) {
   std::set<std::string_view> users;
   for (const auto& deletion : request.deletions) users.insert(deletion.name);
   for (const auto& upsertion : request.upsertions) users.insert(upsertion.name);
   protocol::AlterUserScramCredentialsResponse response;
-  for (const std::string_view user : users) response.results.push_back({std::string(user), why.code, why.message});
+  for (const std::string_view user : users)
+    response.results.push_back({std::string(user), why.code, why.message});
   return response;
 }
 
-protocol::CreateAclsResponse refused(const protocol::CreateAclsRequest& request, const ApiError& why) {
+protocol::CreateAclsResponse refused(const protocol::CreateAclsRequest& request,
+                                     const ApiError& why) {
   protocol::CreateAclsResponse response;
   response.results.assign(request.creations.size(), {why.code, why.message});
   return response;
 }
 
-protocol::DeleteAclsResponse refused(const protocol::DeleteAclsRequest& request, const ApiError& why) {
+protocol::DeleteAclsResponse refused(const protocol::DeleteAclsRequest& request,
+                                     const ApiError& why) {
   protocol::DeleteAclsResponse response;
   response.filter_results.assign(request.filters.size(), {why.code, why.message, {}});
   return response;
 }
 
 // Version 0 has no error code for the whole request.
-protocol::ElectLeadersResponse refused(const protocol::ElectLeadersRequest& request, const ApiError& why) {
+protocol::ElectLeadersResponse refused(const protocol::ElectLeadersRequest& request,
+                                       const ApiError& why) {
   protocol::ElectLeadersResponse response;
   response.error_code = why.code;
   if (!request.topic_partitions) return response;
   for (const auto& topic : *request.topic_partitions) {
     auto& result = response.replica_election_results.emplace_back();
     result.topic = topic.topic;
-    for (const std::int32_t index : topic.partitions) result.partition_result.push_back({index, why.code, why.message});
+    for (const std::int32_t index : topic.partitions)
+      result.partition_result.push_back({index, why.code, why.message});
   }
   return response;
 }
 
-protocol::InitProducerIdResponse refused(const protocol::InitProducerIdRequest&, const ApiError& why) {
+protocol::InitProducerIdResponse refused(const protocol::InitProducerIdRequest&,
+                                         const ApiError& why) {
   return {.error_code = why.code, .producer_epoch = -1};
 }
 
-protocol::WriteTxnMarkersResponse refused(const protocol::WriteTxnMarkersRequest& request, const ApiError& why) {
+protocol::WriteTxnMarkersResponse refused(const protocol::WriteTxnMarkersRequest& request,
+                                          const ApiError& why) {
   protocol::WriteTxnMarkersResponse response;
   for (const auto& marker : request.markers) {
     response.markers.push_back({marker.producer_id, {}});
     auto& topics = response.markers.back().topics;
     for (const auto& topic : marker.topics) {
       topics.push_back({topic.name, {}});
-      for (const std::int32_t index : topic.partition_indexes) topics.back().partitions.push_back({index, why.code});
+      for (const std::int32_t index : topic.partition_indexes)
+        topics.back().partitions.push_back({index, why.code});
     }
   }
   return response;

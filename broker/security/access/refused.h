@@ -8,20 +8,32 @@
 
 namespace faultline {
 
-protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request, const ApiError& why);
-protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request, const ApiError& why);
-protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request, const ApiError& why);
-protocol::AlterUserScramCredentialsResponse refused(const protocol::AlterUserScramCredentialsRequest& request,
-                                                    const ApiError& why);
-protocol::CreateAclsResponse refused(const protocol::CreateAclsRequest& request, const ApiError& why);
-protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request, const ApiError& why);
-protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request, const ApiError& why);
-protocol::DeleteAclsResponse refused(const protocol::DeleteAclsRequest& request, const ApiError& why);
-protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request, const ApiError& why);
-protocol::ElectLeadersResponse refused(const protocol::ElectLeadersRequest& request, const ApiError& why);
-protocol::IncrementalAlterConfigsResponse refused(const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why);
-protocol::InitProducerIdResponse refused(const protocol::InitProducerIdRequest& request, const ApiError& why);
-protocol::WriteTxnMarkersResponse refused(const protocol::WriteTxnMarkersRequest& request, const ApiError& why);
+protocol::AlterClientQuotasResponse refused(const protocol::AlterClientQuotasRequest& request,
+                                            const ApiError& why);
+protocol::AlterConfigsResponse refused(const protocol::AlterConfigsRequest& request,
+                                       const ApiError& why);
+protocol::AlterReplicaLogDirsResponse refused(const protocol::AlterReplicaLogDirsRequest& request,
+                                              const ApiError& why);
+protocol::AlterUserScramCredentialsResponse refused(
+    const protocol::AlterUserScramCredentialsRequest& request, const ApiError& why);
+protocol::CreateAclsResponse refused(const protocol::CreateAclsRequest& request,
+                                     const ApiError& why);
+protocol::CreatePartitionsResponse refused(const protocol::CreatePartitionsRequest& request,
+                                           const ApiError& why);
+protocol::CreateTopicsResponse refused(const protocol::CreateTopicsRequest& request,
+                                       const ApiError& why);
+protocol::DeleteAclsResponse refused(const protocol::DeleteAclsRequest& request,
+                                     const ApiError& why);
+protocol::DeleteTopicsResponse refused(const protocol::DeleteTopicsRequest& request,
+                                       const ApiError& why);
+protocol::ElectLeadersResponse refused(const protocol::ElectLeadersRequest& request,
+                                       const ApiError& why);
+protocol::IncrementalAlterConfigsResponse refused(
+    const protocol::IncrementalAlterConfigsRequest& request, const ApiError& why);
+protocol::InitProducerIdResponse refused(const protocol::InitProducerIdRequest& request,
+                                         const ApiError& why);
+protocol::WriteTxnMarkersResponse refused(const protocol::WriteTxnMarkersRequest& request,
+                                          const ApiError& why);
 
 /// This overload handles responses that have one error for the whole request.
 template <class Request>

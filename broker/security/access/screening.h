@@ -23,8 +23,13 @@ class Screening {
   /// `handler()` responds to `decoded`, including any changes that the rule has made. All arguments
   /// outlive this object.
   template <class Handler>
-  Screening(const Access& sender, Request& decoded, codec::Version api_version, const Handler& handler)
-      : access(sender), request(decoded), version(api_version), handler_(&handler), call_([](const void* erased) -> Response {
+  Screening(const Access& sender, Request& decoded, codec::Version api_version,
+            const Handler& handler)
+      : access(sender),
+        request(decoded),
+        version(api_version),
+        handler_(&handler),
+        call_([](const void* erased) -> Response {
           return (*static_cast<const Handler*>(erased))();
         }) {}
 
@@ -51,8 +56,9 @@ using Rule = client::ResponseTo<Request> (*)(const Screening<Request>& screening
 
 /// Returns the response of `handler()`. Applies `rule` unless the sender is unrestricted.
 template <class Request, class Handler>
-client::ResponseTo<Request> screen(std::type_identity_t<Rule<Request>> rule, const Access& access, Request& request,
-                                   codec::Version version, const Handler& handler) {
+client::ResponseTo<Request> screen(std::type_identity_t<Rule<Request>> rule, const Access& access,
+                                   Request& request, codec::Version version,
+                                   const Handler& handler) {
   return access.is_unrestricted() ? handler() : rule({access, request, version, handler});
 }
 
@@ -62,9 +68,11 @@ struct Denied {
   ApiError why;
 };
 
-/// Removes the elements for which `check(element)`, an Outcome, is an error. Returns: those elements. May suspend.
+/// Removes the elements for which `check(element)`, an Outcome, is an error. Returns: those
+/// elements. May suspend.
 template <class Element, class Check>
-std::vector<Denied<Element>> take_denied(const Access& access, std::vector<Element>& elements, const Check& check) {
+std::vector<Denied<Element>> take_denied(const Access& access, std::vector<Element>& elements,
+                                         const Check& check) {
   std::vector<Element> kept;
   std::vector<Denied<Element>> denied;
   for (Element& element : elements) {
@@ -79,9 +87,11 @@ std::vector<Denied<Element>> take_denied(const Access& access, std::vector<Eleme
   return denied;
 }
 
-/// Removes from a listing the resources that the sender may not describe. `name` points to an element's name. May suspend.
+/// Removes from a listing the resources that the sender may not describe. `name` points to an
+/// element's name. May suspend.
 template <class Element, class Name>
-void hide(const Access& access, std::vector<Element>& listing, ResourceType type, Name Element::* name) {
+void hide(const Access& access, std::vector<Element>& listing, ResourceType type,
+          Name Element::* name) {
   std::erase_if(listing, [&](const Element& element) {
     access.pause();
     return !access.allows(Operation::describe, type, element.*name);

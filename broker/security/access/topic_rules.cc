@@ -12,14 +12,16 @@ using access::Access;
 /// Removes and returns the denied topics. Each topic must have a `name` field.
 template <class Topic>
 auto take_denied_topics(const Access& access, std::vector<Topic>& topics, Operation operation) {
-  return take_denied(access, topics,
-                     [&](const Topic& topic) { return access.require(operation, ResourceType::topic, topic.name); });
+  return take_denied(access, topics, [&](const Topic& topic) {
+    return access.require(operation, ResourceType::topic, topic.name);
+  });
 }
 
 /// Checks a request whose response has an error for each topic. `results` points to the response's
 /// list of topic results.
 template <class Request, class Response, class Results>
-Response screen_topics(const Screening<Request>& screening, Operation operation, Results Response::* results) {
+Response screen_topics(const Screening<Request>& screening, Operation operation,
+                       Results Response::* results) {
   auto denied = take_denied_topics(screening.access, screening.request.topics, operation);
   Response response = screening.serve_rest(screening.request.topics, denied);
   for (auto& [topic, why] : denied) {
@@ -34,7 +36,8 @@ Response screen_topics(const Screening<Request>& screening, Operation operation,
 /// Checks a request whose response has an error for each partition. The result for a refused
 /// partition starts as a copy of `blank`.
 template <class Request, class Response = client::ResponseTo<Request>>
-Response screen_partitions(const Screening<Request>& screening, Operation operation, typename Response::Topic::Partition blank) {
+Response screen_partitions(const Screening<Request>& screening, Operation operation,
+                           typename Response::Topic::Partition blank) {
   const auto denied = take_denied_topics(screening.access, screening.request.topics, operation);
   Response response = screening.serve_rest(screening.request.topics, denied);
   for (const auto& [topic, why] : denied) {
@@ -65,7 +68,8 @@ Outcome<> check_deletion(const Access& access, DeleteTopicsRequest::Topic& topic
   }
   Outcome<> allowed = access.require_on_topic(Operation::remove, "", topic.topic_id);
   const metadata::TopicImage* known = access.image().topic(topic.topic_id);
-  if (!allowed && known != nullptr && access.allows(Operation::describe, ResourceType::topic, known->name))
+  if (!allowed && known != nullptr &&
+      access.allows(Operation::describe, ResourceType::topic, known->name))
     topic.name = known->name;
   return allowed;
 }
@@ -80,7 +84,8 @@ DeleteRecordsResponse delete_records(const Screening<DeleteRecordsRequest>& scre
   return screen_partitions(screening, Operation::remove, {.low_watermark = -1});
 }
 
-OffsetForLeaderEpochResponse describe_topics(const Screening<OffsetForLeaderEpochRequest>& screening) {
+OffsetForLeaderEpochResponse describe_topics(
+    const Screening<OffsetForLeaderEpochRequest>& screening) {
   const Access& access = screening.access;
   if (access.allows_on_cluster(Operation::cluster_action)) return screening.serve();
   const auto denied = take_denied(access, screening.request.topics, [&](const auto& topic) {
@@ -89,13 +94,15 @@ OffsetForLeaderEpochResponse describe_topics(const Screening<OffsetForLeaderEpoc
   OffsetForLeaderEpochResponse response = screening.serve();
   for (const auto& [topic, why] : denied) {
     response.topics.push_back({topic.topic, {}});
-    for (const auto& partition : topic.partitions) response.topics.back().partitions.push_back({why.code, partition.partition});
+    for (const auto& partition : topic.partitions)
+      response.topics.back().partitions.push_back({why.code, partition.partition});
   }
   return response;
 }
 
 DescribeProducersResponse read_topics(const Screening<DescribeProducersRequest>& screening) {
-  const auto denied = take_denied_topics(screening.access, screening.request.topics, Operation::read);
+  const auto denied =
+      take_denied_topics(screening.access, screening.request.topics, Operation::read);
   DescribeProducersResponse response = screening.serve();
   for (const auto& [topic, why] : denied) {
     response.topics.push_back({topic.name, {}});
@@ -107,29 +114,40 @@ DescribeProducersResponse read_topics(const Screening<DescribeProducersRequest>&
 
 // The handler gets only the names that the sender may see, so that neither a page nor its cursor
 // reveals a hidden name.
-DescribeTopicPartitionsResponse describe_topics(const Screening<DescribeTopicPartitionsRequest>& screening) {
+DescribeTopicPartitionsResponse describe_topics(
+    const Screening<DescribeTopicPartitionsRequest>& screening) {
   using Topic = DescribeTopicPartitionsRequest::Topic;
   const Access& access = screening.access;
   auto& [topics, limit, cursor] = screening.request;
-  const auto is_cursor = [&](const Topic& topic) { return topic.name == screening.request.cursor->topic_name; };
+  const auto is_cursor = [&](const Topic& topic) {
+    return topic.name == screening.request.cursor->topic_name;
+  };
   const bool wants_all = topics.empty();
-  const bool is_valid = !cursor || (cursor->partition_index >= 0 && (wants_all || std::ranges::any_of(topics, is_cursor)));
-  if (!is_valid) return screening.serve();  // For an invalid request, the handler only echoes the requested names with an error.
+  const bool is_valid = !cursor || (cursor->partition_index >= 0 &&
+                                    (wants_all || std::ranges::any_of(topics, is_cursor)));
+  // For an invalid request, the handler only echoes the requested names with an error.
+  if (!is_valid) return screening.serve();
 
   if (wants_all) {
     for (const auto& [name, id] : access.image().topic_ids()) topics.push_back({name});
     hide(access, topics, ResourceType::topic, &Topic::name);
   }
-  if (cursor) std::erase_if(topics, [&](const Topic& topic) { return topic.name < screening.request.cursor->topic_name; });
+  if (cursor)
+    std::erase_if(topics, [&](const Topic& topic) {
+      return topic.name < screening.request.cursor->topic_name;
+    });
   const auto denied = take_denied_topics(access, topics, Operation::describe);
   if (cursor && std::ranges::none_of(topics, is_cursor)) cursor.reset();
 
-  DescribeTopicPartitionsResponse response = topics.empty() ? DescribeTopicPartitionsResponse() : screening.serve();
+  DescribeTopicPartitionsResponse response =
+      topics.empty() ? DescribeTopicPartitionsResponse() : screening.serve();
   for (auto& topic : response.topics) {
     access.pause();
-    access.restrict(topic.topic_authorized_operations, ResourceType::topic, topic.name.value_or(""));
+    access.restrict(topic.topic_authorized_operations, ResourceType::topic,
+                    topic.name.value_or(""));
   }
-  for (const auto& [topic, why] : denied) response.topics.push_back({why.code, topic.name, {}, false, {}});
+  for (const auto& [topic, why] : denied)
+    response.topics.push_back({why.code, topic.name, {}, false, {}});
   return response;
 }
 
@@ -144,7 +162,8 @@ MetadataResponse describe_topics(const Screening<MetadataRequest>& screening) {
   }
 
   MetadataResponse response = screening.serve();
-  if (!denied.empty() && wanted->empty()) response.topics.clear();  // In version 0, the handler treats the empty list as a request for all topics.
+  // In version 0, the handler treats the empty list as a request for all topics.
+  if (!denied.empty() && wanted->empty()) response.topics.clear();
   std::erase_if(response.topics, [&](MetadataResponse::Topic& topic) {
     access.pause();
     if (topic.error_code == ErrorCode::unknown_topic_id || !topic.name) return false;
@@ -153,7 +172,11 @@ MetadataResponse describe_topics(const Screening<MetadataRequest>& screening) {
   });
 
   for (const auto& [topic, why] : denied)
-    response.topics.push_back({why.code, topic.topic_id.is_zero() ? topic.name : std::nullopt, topic.topic_id, false, {}});
+    response.topics.push_back({why.code,
+                               topic.topic_id.is_zero() ? topic.name : std::nullopt,
+                               topic.topic_id,
+                               false,
+                               {}});
   restrict_on_cluster(access, response.cluster_authorized_operations);
   return response;
 }
@@ -166,12 +189,14 @@ DescribeClusterResponse describe_cluster(const Screening<DescribeClusterRequest>
 
 CreateTopicsResponse create_topics(const Screening<CreateTopicsRequest>& screening) {
   const Access& access = screening.access;
-  CreateTopicsResponse response = access.allows_on_cluster(Operation::create)
-                                      ? screening.serve()
-                                      : screen_topics(screening, Operation::create, &CreateTopicsResponse::topics);
+  CreateTopicsResponse response =
+      access.allows_on_cluster(Operation::create)
+          ? screening.serve()
+          : screen_topics(screening, Operation::create, &CreateTopicsResponse::topics);
   for (CreateTopicsResponse::Topic& topic : response.topics) {
     access.pause();
-    if (topic.error_code != ErrorCode::none || access.allows(Operation::describe_configs, ResourceType::topic, topic.name))
+    if (topic.error_code != ErrorCode::none ||
+        access.allows(Operation::describe_configs, ResourceType::topic, topic.name))
       continue;
     topic.topic_config_error_code = ErrorCode::topic_authorization_failed;
     topic.num_partitions = topic.replication_factor = -1;
@@ -188,10 +213,13 @@ DeleteTopicsResponse delete_topics(const Screening<DeleteTopicsRequest>& screeni
   const Access& access = screening.access;
   if (access.allows_on_cluster(Operation::remove)) return screening.serve();
   DeleteTopicsRequest& request = screening.request;
-  for (std::string& name : std::exchange(request.topic_names, {})) request.topics.push_back({std::move(name), {}});
-  const auto denied = take_denied(access, request.topics, [&](auto& topic) { return check_deletion(access, topic); });
+  for (std::string& name : std::exchange(request.topic_names, {}))
+    request.topics.push_back({std::move(name), {}});
+  const auto denied = take_denied(access, request.topics,
+                                  [&](auto& topic) { return check_deletion(access, topic); });
   DeleteTopicsResponse response = screening.serve_rest(request.topics, denied);
-  for (const auto& [topic, why] : denied) response.responses.push_back({topic.name, topic.topic_id, why.code, why.message});
+  for (const auto& [topic, why] : denied)
+    response.responses.push_back({topic.name, topic.topic_id, why.code, why.message});
   return response;
 }
 

@@ -16,18 +16,21 @@ Outcome<> require_producer(const Access& access, std::string_view transactional_
 
 InitProducerIdResponse init_producer(const Screening<InitProducerIdRequest>& screening) {
   const Access& access = screening.access;
-  if (const auto& id = screening.request.transactional_id) return serve_if(require_producer(access, *id), screening);
+  if (const auto& id = screening.request.transactional_id)
+    return serve_if(require_producer(access, *id), screening);
   if (access.allows_some(Operation::write, ResourceType::topic)) return screening.serve();
   return serve_if(access.require_on_cluster(Operation::idempotent_write), screening);
 }
 
-// The request adds all of its partitions or none. A group's partition of the offsets topic is added by AddOffsetsToTxn only.
+// The request adds all of its partitions or none. A group's partition of the offsets topic is added
+// by AddOffsetsToTxn only.
 AddPartitionsToTxnResponse add_partitions(const Screening<AddPartitionsToTxnRequest>& screening) {
   constexpr Version for_brokers_since = 4;
   if (screening.version >= for_brokers_since) return cluster<Operation::cluster_action>(screening);
 
   const Access& access = screening.access;
-  const Outcome<> producer = require_producer(access, screening.request.v3_and_below_transactional_id);
+  const Outcome<> producer =
+      require_producer(access, screening.request.v3_and_below_transactional_id);
   const auto check = [&](const std::string& topic) -> Outcome<> {
     TRY(producer);
     if (metadata::is_internal_topic(topic)) return ApiError(ErrorCode::topic_authorization_failed);
@@ -43,7 +46,8 @@ AddPartitionsToTxnResponse add_partitions(const Screening<AddPartitionsToTxnRequ
     auto& result = refusal.results_by_topic_v3_and_below.emplace_back();
     result.name = topic.name;
     for (const std::int32_t index : topic.partitions)
-      result.results_by_partition.push_back({index, allowed ? ErrorCode::operation_not_attempted : allowed.error().code});
+      result.results_by_partition.push_back(
+          {index, allowed ? ErrorCode::operation_not_attempted : allowed.error().code});
   }
   return all_allowed ? screening.serve() : std::move(refusal);
 }
@@ -54,19 +58,24 @@ AddOffsetsToTxnResponse add_offsets(const Screening<AddOffsetsToTxnRequest>& scr
 }
 
 EndTxnResponse end_transaction(const Screening<EndTxnRequest>& screening) {
-  return serve_if(require_producer(screening.access, screening.request.transactional_id), screening);
+  return serve_if(require_producer(screening.access, screening.request.transactional_id),
+                  screening);
 }
 
 WriteTxnMarkersResponse write_markers(const Screening<WriteTxnMarkersRequest>& screening) {
-  return screening.access.allows_on_cluster(Operation::cluster_action) ? screening.serve() : cluster<Operation::alter>(screening);
+  return screening.access.allows_on_cluster(Operation::cluster_action)
+             ? screening.serve()
+             : cluster<Operation::alter>(screening);
 }
 
-DescribeTransactionsResponse describe_transactions(const Screening<DescribeTransactionsRequest>& screening) {
+DescribeTransactionsResponse describe_transactions(
+    const Screening<DescribeTransactionsRequest>& screening) {
   using Transaction = DescribeTransactionsResponse::Transaction;
   const Access& access = screening.access;
-  const auto denied = take_denied(access, screening.request.transactional_ids, [&](const std::string& id) {
-    return access.require(Operation::describe, ResourceType::transactional_id, id);
-  });
+  const auto denied =
+      take_denied(access, screening.request.transactional_ids, [&](const std::string& id) {
+        return access.require(Operation::describe, ResourceType::transactional_id, id);
+      });
   DescribeTransactionsResponse response = screening.serve();
   for (Transaction& described : response.transaction_states)
     hide(access, described.topics, ResourceType::topic, &Transaction::Topic::topic);

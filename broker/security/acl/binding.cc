@@ -23,7 +23,9 @@ bool selects(Enum wanted, Enum found) {
   return wanted == Enum::any || wanted == found;
 }
 
-Outcome<> require(bool holds, const char* rule) { return holds ? Outcome<>() : ApiError(ErrorCode::invalid_request, rule); }
+Outcome<> require(bool holds, const char* rule) {
+  return holds ? Outcome<>() : ApiError(ErrorCode::invalid_request, rule);
+}
 
 template <class BindingOrFilter>
 Outcome<> check_numbers(const BindingOrFilter& acl) {
@@ -36,30 +38,35 @@ Outcome<> check_numbers(const BindingOrFilter& acl) {
 }  // namespace
 
 bool Binding::covers(std::string_view resource) const {
-  return pattern_type == PatternType::prefixed ? resource.starts_with(name) : name == resource || name == wildcard;
+  return pattern_type == PatternType::prefixed ? resource.starts_with(name)
+                                               : name == resource || name == wildcard;
 }
 
 bool Filter::matches(const Binding& binding) const {
-  const bool has_pattern = pattern_type == PatternType::match
-                               ? !name || binding.covers(*name)
-                               : selects(pattern_type, binding.pattern_type) && (!name || name == binding.name);
-  return has_pattern && selects(resource_type, binding.resource_type) && selects(operation, binding.operation) &&
-         selects(permission, binding.permission) && (!principal || principal == binding.principal) &&
-         (!host || host == binding.host);
+  const bool has_pattern =
+      pattern_type == PatternType::match
+          ? !name || binding.covers(*name)
+          : selects(pattern_type, binding.pattern_type) && (!name || name == binding.name);
+  return has_pattern && selects(resource_type, binding.resource_type) &&
+         selects(operation, binding.operation) && selects(permission, binding.permission) &&
+         (!principal || principal == binding.principal) && (!host || host == binding.host);
 }
 
 Outcome<> check(const Binding& binding) {
   TRY(check_numbers(binding));
   TRY(require(binding.resource_type != ResourceType::any && binding.operation != Operation::any &&
-                  binding.permission != Permission::any && binding.pattern_type >= PatternType::literal,
+                  binding.permission != Permission::any &&
+                  binding.pattern_type >= PatternType::literal,
               "only a filter can have Any or Match"));
   TRY(require(!binding.name.empty(), "the resource name is empty"));
   TRY(require(binding.resource_type != ResourceType::cluster || binding.name == cluster_name,
               "the name of the cluster resource is kafka-cluster"));
-  TRY(require(binding.principal.find(':') != std::string::npos, "a principal has the form TYPE:NAME, such as User:alice"));
+  TRY(require(binding.principal.find(':') != std::string::npos,
+              "a principal has the form TYPE:NAME, such as User:alice"));
   TRY(require(binding.host.find('/') == std::string::npos || parse_subnet(binding.host),
               "a range of hosts has the form ADDRESS/BITS, such as 10.0.0.0/8"));
-  return require(binding.name.size() <= text_bytes_max && binding.principal.size() <= text_bytes_max &&
+  return require(binding.name.size() <= text_bytes_max &&
+                     binding.principal.size() <= text_bytes_max &&
                      binding.host.size() <= text_bytes_max,
                  "the resource name, the principal and the host have at most 1024 bytes each");
 }
@@ -67,7 +74,8 @@ Outcome<> check(const Binding& binding) {
 Outcome<> check(const Filter& filter) { return check_numbers(filter); }
 
 std::string_view to_string(ResourceType type) {
-  static constexpr std::array names{"Any", "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"};
+  static constexpr std::array names{
+      "Any", "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"};
   return name_in(names, type);
 }
 

@@ -1,5 +1,5 @@
-// Binding: one ACL. It allows or denies one operation to one principal from one host, on the resources that a pattern covers.
-// A Filter selects bindings, to list or to delete them.
+// Binding: one ACL. It allows or denies one operation to one principal from one host, on the
+// resources that a pattern covers. A Filter selects bindings, to list or to delete them.
 //
 // The numbers come from Kafka's protocol, and the names from the output of Kafka's tools. Sources:
 // KIP-11, KIP-140, KIP-290.
@@ -18,7 +18,15 @@
 namespace faultline::acl {
 
 // Only a filter may have `any` or `match`.
-enum class ResourceType : std::int8_t { any = 1, topic, group, cluster, transactional_id, delegation_token, user };
+enum class ResourceType : std::int8_t {
+  any = 1,
+  topic,
+  group,
+  cluster,
+  transactional_id,
+  delegation_token,
+  user
+};
 enum class PatternType : std::int8_t { any = 1, match, literal, prefixed };
 enum class Permission : std::int8_t { any = 1, deny, allow };
 enum class Operation : std::int8_t {
@@ -51,7 +59,7 @@ struct Binding {
   std::string name;
   PatternType pattern_type = PatternType::literal;
   std::string principal;  // "User:alice"
-  std::string host;  // An IP address, a CIDR range, or the wildcard.
+  std::string host;       // An IP address, a CIDR range, or the wildcard.
   Operation operation = Operation::all;
   Permission permission = Permission::allow;
 
@@ -64,18 +72,21 @@ struct Binding {
   template <class Self>
   static constexpr auto fields() {
     using codec::field;
-    return codec::field_list(field("resource_type", &Self::resource_type), field("name", &Self::name),
-                             field("pattern_type", &Self::pattern_type), field("principal", &Self::principal),
-                             field("host", &Self::host), field("operation", &Self::operation),
+    return codec::field_list(field("resource_type", &Self::resource_type),
+                             field("name", &Self::name), field("pattern_type", &Self::pattern_type),
+                             field("principal", &Self::principal), field("host", &Self::host),
+                             field("operation", &Self::operation),
                              field("permission", &Self::permission));
   }
 };
 
-/// The default filter matches all bindings. Texts are compared exactly: "User:*" matches only bindings that say "User:*".
+/// The default filter matches all bindings. Texts are compared exactly: "User:*" matches only
+/// bindings that say "User:*".
 struct Filter {
   ResourceType resource_type = ResourceType::any;
   std::optional<std::string> name = {};
-  PatternType pattern_type = PatternType::any;  // The type `match` selects all patterns that cover `name`.
+  /// The type `match` selects all patterns that cover `name`.
+  PatternType pattern_type = PatternType::any;
   std::optional<std::string> principal = {};
   std::optional<std::string> host = {};
   Operation operation = Operation::any;

@@ -12,14 +12,16 @@ bool includes_operation(const Binding& binding, Operation operation) {
   if (own == operation || own == Operation::all) return true;
   if (binding.permission == Permission::deny) return false;
   if (operation == Operation::describe_configs) return own == Operation::alter_configs;
-  return operation == Operation::describe &&
-         (own == Operation::read || own == Operation::write || own == Operation::remove || own == Operation::alter);
+  return operation == Operation::describe && (own == Operation::read || own == Operation::write ||
+                                              own == Operation::remove || own == Operation::alter);
 }
 
-/// A socket that listens on IPv6 reports an IPv4 peer as "::ffff:10.0.0.1", and a link-local peer with its zone, "fe80::1%eth0".
+/// A socket that listens on IPv6 reports an IPv4 peer as "::ffff:10.0.0.1", and a link-local peer
+/// with its zone, "fe80::1%eth0".
 std::string_view plain_address(std::string_view host) {
   constexpr std::string_view mapped = "::ffff:";
-  if (host.starts_with(mapped) && host.find('.') != std::string_view::npos) host.remove_prefix(mapped.size());
+  if (host.starts_with(mapped) && host.find('.') != std::string_view::npos)
+    host.remove_prefix(mapped.size());
   return host.substr(0, host.find('%'));
 }
 
@@ -41,14 +43,17 @@ bool applies(const Binding& binding, const Requester& requester, Operation opera
 // such a key, and missed the shorter prefixes (KAFKA-14265).
 template <class Value>
 template <class Visit>
-void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternType type, Visit visit) const {
+void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternType type,
+                                               Visit visit) const {
   if (const auto found = literal.find(wildcard); found != literal.end()) visit(found->second);
-  if (const auto found = literal.find(name); found != literal.end() && type == PatternType::literal) visit(found->second);
+  if (const auto found = literal.find(name); found != literal.end() && type == PatternType::literal)
+    visit(found->second);
   for (std::string_view rest = name; !rest.empty();) {
     auto at = prefixed.upper_bound(rest);
     if (at == prefixed.begin()) return;
     const std::string_view key = (--at)->first;
-    const auto shared = static_cast<std::size_t>(std::ranges::mismatch(key, rest).in1 - key.begin());
+    const auto shared =
+        static_cast<std::size_t>(std::ranges::mismatch(key, rest).in1 - key.begin());
     if (shared == key.size()) visit(at->second);
     rest = rest.substr(0, std::min(shared, key.size() - 1));
   }
@@ -56,7 +61,11 @@ void Table::Patterns<Value>::for_each_covering(std::string_view name, PatternTyp
 
 bool Table::add(const Binding& binding) {
   OfPrincipal& principal = principals_[binding.principal];
-  if (!principal.by_type[binding.resource_type].of(binding.pattern_type)[binding.name].insert(binding).second) return false;
+  if (!principal.by_type[binding.resource_type]
+           .of(binding.pattern_type)[binding.name]
+           .insert(binding)
+           .second)
+    return false;
   ++counts_[binding.resource_type].of(binding.pattern_type)[binding.name];
   ++principal.size;
   ++size_;
@@ -78,7 +87,8 @@ bool Table::remove(const Binding& binding) {
   return true;
 }
 
-const Table::Patterns<Table::Bindings>* Table::patterns_of(std::string_view principal, ResourceType type) const {
+const Table::Patterns<Table::Bindings>* Table::patterns_of(std::string_view principal,
+                                                           ResourceType type) const {
   const auto own = principals_.find(principal);
   if (own == principals_.end()) return nullptr;
   const auto found = own->second.by_type.find(type);
@@ -102,8 +112,8 @@ std::vector<Binding> Table::matching(const Filter& filter) const {
     }
   };
 
-  const auto [first, last] =
-      filter.principal ? principals_.equal_range(*filter.principal) : std::pair(principals_.begin(), principals_.end());
+  const auto [first, last] = filter.principal ? principals_.equal_range(*filter.principal)
+                                              : std::pair(principals_.begin(), principals_.end());
   for (auto at = first; at != last; ++at) {
     for (const auto& [type, patterns] : at->second.by_type) {
       search(patterns.literal);
@@ -121,23 +131,25 @@ std::size_t Table::candidates(const Filter& filter) const {
   return own == principals_.end() ? 0 : own->second.size;
 }
 
-std::optional<Permission> Table::verdict_on(const Requester& requester, Operation operation, ResourceType type,
-                                            std::string_view name, PatternType pattern_type) const {
+std::optional<Permission> Table::verdict_on(const Requester& requester, Operation operation,
+                                            ResourceType type, std::string_view name,
+                                            PatternType pattern_type) const {
   std::optional<Permission> verdict;
   for (const std::string_view principal : {requester.principal, all_users}) {
     const Patterns<Bindings>* patterns = patterns_of(principal, type);
     if (patterns == nullptr) continue;
     patterns->for_each_covering(name, pattern_type, [&](const Bindings& bindings) {
       for (const Binding& binding : bindings) {
-        if (verdict != Permission::deny && applies(binding, requester, operation)) verdict = binding.permission;
+        if (verdict != Permission::deny && applies(binding, requester, operation))
+          verdict = binding.permission;
       }
     });
   }
   return verdict;
 }
 
-std::optional<Permission> Table::verdict(const Requester& requester, Operation operation, ResourceType type,
-                                         std::string_view name) const {
+std::optional<Permission> Table::verdict(const Requester& requester, Operation operation,
+                                         ResourceType type, std::string_view name) const {
   return verdict_on(requester, operation, type, name, PatternType::literal);
 }
 
@@ -149,8 +161,9 @@ bool Table::allows_some(const Requester& requester, Operation operation, Resourc
       for (const auto& [name, bindings] : patterns->of(pattern_type)) {
         // The wildcard is the empty prefix.
         const bool is_all = pattern_type == PatternType::literal && name == wildcard;
-        const auto verdict = is_all ? verdict_on(requester, operation, type, "", PatternType::prefixed)
-                                    : verdict_on(requester, operation, type, name, pattern_type);
+        const auto verdict = is_all
+                                 ? verdict_on(requester, operation, type, "", PatternType::prefixed)
+                                 : verdict_on(requester, operation, type, name, pattern_type);
         if (verdict == Permission::allow) return true;
       }
     }
@@ -161,7 +174,8 @@ bool Table::allows_some(const Requester& requester, Operation operation, Resourc
 bool Table::covers(ResourceType type, std::string_view name) const {
   bool covered = false;
   if (const auto found = counts_.find(type); found != counts_.end())
-    found->second.for_each_covering(name, PatternType::literal, [&](std::size_t) { covered = true; });
+    found->second.for_each_covering(name, PatternType::literal,
+                                    [&](std::size_t) { covered = true; });
   return covered;
 }
 

@@ -1,5 +1,6 @@
-// Table: all ACLs of a cluster, indexed by principal and then by resource pattern. A check reads only the bindings of the
-// principal and of "User:*" that cover the resource, so its cost hardly grows with the number of ACLs.
+// Table: all ACLs of a cluster, indexed by principal and then by resource pattern. A check reads
+// only the bindings of the principal and of "User:*" that cover the resource, so its cost hardly
+// grows with the number of ACLs.
 #pragma once
 
 #include <cstddef>
@@ -38,8 +39,8 @@ class Table {
   /// Returns `deny` if any binding denies the operation, otherwise `allow` if any binding allows
   /// it, and otherwise nullopt. Allowing Read, Write, Delete or Alter also allows Describe.
   /// Allowing AlterConfigs also allows DescribeConfigs.
-  std::optional<Permission> verdict(const Requester& requester, Operation operation, ResourceType type,
-                                    std::string_view name) const;
+  std::optional<Permission> verdict(const Requester& requester, Operation operation,
+                                    ResourceType type, std::string_view name) const;
   /// Returns whether a binding allows the operation on a pattern that no denying binding covers
   /// entirely (KIP-679).
   bool allows_some(const Requester& requester, Operation operation, ResourceType type) const;
@@ -55,8 +56,11 @@ class Table {
     ByName prefixed;
 
     ByName& of(PatternType type) { return type == PatternType::literal ? literal : prefixed; }
-    const ByName& of(PatternType type) const { return type == PatternType::literal ? literal : prefixed; }
-    /// Calls `visit(value)` for each pattern that covers `name`. As a prefix, `name` stands for all names that begin with it.
+    const ByName& of(PatternType type) const {
+      return type == PatternType::literal ? literal : prefixed;
+    }
+    /// Calls `visit(value)` for each pattern that covers `name`. As a prefix, `name` stands for all
+    /// names that begin with it.
     template <class Visit>
     void for_each_covering(std::string_view name, PatternType type, Visit visit) const;
   };
@@ -67,7 +71,8 @@ class Table {
   };
 
   const Patterns<Bindings>* patterns_of(std::string_view principal, ResourceType type) const;
-  std::optional<Permission> verdict_on(const Requester& requester, Operation operation, ResourceType type, std::string_view name,
+  std::optional<Permission> verdict_on(const Requester& requester, Operation operation,
+                                       ResourceType type, std::string_view name,
                                        PatternType pattern_type) const;
 
   std::map<std::string, OfPrincipal, std::less<>> principals_;

@@ -1,4 +1,5 @@
-// Bindings and filters as the three ACL APIs carry them. Their messages have the same fields in structs of their own.
+// Bindings and filters as the three ACL APIs carry them. Their messages have the same fields in
+// structs of their own.
 #pragma once
 
 #include "broker/security/acl/binding.h"

@@ -10,7 +10,9 @@ namespace {
 
 constexpr std::string_view jaas_blanks = " \t\r\n";
 
-void skip_blanks(std::string_view& text) { text.remove_prefix(std::min(text.find_first_not_of(jaas_blanks), text.size())); }
+void skip_blanks(std::string_view& text) {
+  text.remove_prefix(std::min(text.find_first_not_of(jaas_blanks), text.size()));
+}
 
 bool take_sign(std::string_view& text, char sign) {
   skip_blanks(text);
@@ -38,10 +40,12 @@ std::optional<std::string> take_word(std::string_view& text) {
 }  // namespace
 
 Result<JaasOptions> parse_jaas(std::string_view text) {
-  Error wrong(Errc::invalid_argument, "sasl.jaas.config: expected CLASS required NAME=\"VALUE\" ...;");
+  Error wrong(Errc::invalid_argument,
+              "sasl.jaas.config: expected CLASS required NAME=\"VALUE\" ...;");
   if (!take_word(text)) return wrong;
   const std::string flag = in_lower_case(take_word(text).value_or(""));
-  if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional") return wrong;
+  if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional")
+    return wrong;
   JaasOptions options;
   while (!take_sign(text, ';')) {
     const std::optional<std::string> name = take_word(text);

@@ -1,4 +1,5 @@
-// Kafka's setting sasl.jaas.config, which is one entry of a JAAS file: `CLASS required name="value" name=value;`
+// Kafka's setting sasl.jaas.config, which is one entry of a JAAS file: `CLASS required name="value"
+// name=value;`
 #pragma once
 
 #include <map>

@@ -25,7 +25,8 @@ class KeySet {
 
   /// `key_id` may be empty if the set has one key. Takes up to a millisecond.
   /// Errors: not_found (the set has no such key: the issuer may have a new one); invalid_argument.
-  Result<> verify(std::string_view algorithm, std::string_view key_id, std::string_view text, std::string_view signature) const;
+  Result<> verify(std::string_view algorithm, std::string_view key_id, std::string_view text,
+                  std::string_view signature) const;
 
  private:
   struct Key {

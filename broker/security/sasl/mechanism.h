@@ -1,4 +1,5 @@
-// The SASL mechanisms (RFC 4422), and the broker's side of a login as a pure state machine: tokens go in, tokens come out.
+// The SASL mechanisms (RFC 4422), and the broker's side of a login as a pure state machine: tokens
+// go in, tokens come out.
 #pragma once
 
 #include <array>
@@ -13,12 +14,21 @@
 
 namespace faultline::sasl {
 
-/// The numbers of SCRAM are those of Kafka's protocol (org.apache.kafka.clients.admin.ScramMechanism).
-enum class Mechanism : std::int8_t { plain = 0, scram_sha_256 = 1, scram_sha_512 = 2, oauthbearer = 3 };
+/// The numbers of SCRAM are those of Kafka's protocol
+/// (org.apache.kafka.clients.admin.ScramMechanism).
+enum class Mechanism : std::int8_t {
+  plain = 0,
+  scram_sha_256 = 1,
+  scram_sha_512 = 2,
+  oauthbearer = 3
+};
 
-inline constexpr std::array<std::string_view, 4> mechanism_names{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"};
+inline constexpr std::array<std::string_view, 4> mechanism_names{"PLAIN", "SCRAM-SHA-256",
+                                                                 "SCRAM-SHA-512", "OAUTHBEARER"};
 
-constexpr std::string_view to_string(Mechanism mechanism) { return mechanism_names[static_cast<std::size_t>(mechanism)]; }
+constexpr std::string_view to_string(Mechanism mechanism) {
+  return mechanism_names[static_cast<std::size_t>(mechanism)];
+}
 constexpr bool is_scram(Mechanism mechanism) {
   return mechanism == Mechanism::scram_sha_256 || mechanism == Mechanism::scram_sha_512;
 }

@@ -41,27 +41,36 @@ Result<Identity> check_claims(const nlohmann::json& claims, const TokenRules& ru
   if (left + skew <= 0s) return bad_token("the token has expired");
   if (std::chrono::seconds(time_claim(claims, "nbf").value_or(0)) > now.time_since_epoch() + skew)
     return bad_token("the token is not valid yet");
-  if (!rules.issuer.empty() && text_member(claims, "iss") != rules.issuer) return bad_token("the token is of another issuer");
-  if (!rules.audiences.empty() && !names_audience(claims, rules.audiences)) return bad_token("the token is for another audience");
+  if (!rules.issuer.empty() && text_member(claims, "iss") != rules.issuer)
+    return bad_token("the token is of another issuer");
+  if (!rules.audiences.empty() && !names_audience(claims, rules.audiences))
+    return bad_token("the token is for another audience");
   const std::string user = text_member(claims, rules.user_claim);
-  if (user.empty() || user.size() > user_bytes_max) return bad_token("the token names no user in `" + rules.user_claim + "`");
+  if (user.empty() || user.size() > user_bytes_max)
+    return bad_token("the token names no user in `" + rules.user_claim + "`");
   return Identity{user, left > 0s ? left : left + skew};
 }
 
 }  // namespace
 
-Result<Identity> check_jwt(std::string_view jwt, const KeySet& keys, const TokenRules& rules, WallTime now) {
-  if (std::ranges::count(jwt, '.') != 2) return Error(Errc::malformed, "the token is not a signed JWT");
+Result<Identity> check_jwt(std::string_view jwt, const KeySet& keys, const TokenRules& rules,
+                           WallTime now) {
+  if (std::ranges::count(jwt, '.') != 2)
+    return Error(Errc::malformed, "the token is not a signed JWT");
   const std::vector<std::string_view> parts = split(jwt, '.');
   const nlohmann::json header = parse_object(from_base64url(parts[0]).value_or(""));
   if (header.contains("crit")) return bad_token("the token needs extensions (`crit`)");
-  TRY(keys.verify(text_member(header, "alg"), text_member(header, "kid"), jwt.substr(0, jwt.rfind('.')),
-                  from_base64url(parts[2]).value_or("")));
+  TRY(keys.verify(text_member(header, "alg"), text_member(header, "kid"),
+                  jwt.substr(0, jwt.rfind('.')), from_base64url(parts[2]).value_or("")));
   return check_claims(parse_object(from_base64url(parts[1]).value_or("")), rules, now);
 }
 
 std::string bearer_token(std::string_view jwt) {
-  return std::string("n,,").append(1, pair_end).append("auth=Bearer ").append(jwt).append(2, pair_end);
+  return std::string("n,,")
+      .append(1, pair_end)
+      .append("auth=Bearer ")
+      .append(jwt)
+      .append(2, pair_end);
 }
 
 Result<std::string> access_token_of(std::string_view response) {
@@ -72,12 +81,13 @@ Result<std::string> access_token_of(std::string_view response) {
 
 Result<Step> BearerServer::operator()(std::string_view token) {
   if (failure_) return *failure_;
-  if (token.size() > bearer_bytes_max) return Error(Errc::malformed, "OAUTHBEARER: the token is too long");
+  if (token.size() > bearer_bytes_max)
+    return Error(Errc::malformed, "OAUTHBEARER: the token is too long");
   const std::vector<std::string_view> pairs = split(token, pair_end);
   const std::vector<std::string_view> header = split(pairs[0], ',');
   constexpr std::string_view scheme = "auth=bearer ";
-  const auto auth =
-      std::ranges::find_if(pairs, [&](auto pair) { return in_lower_case(pair.substr(0, scheme.size())) == scheme; });
+  const auto auth = std::ranges::find_if(
+      pairs, [&](auto pair) { return in_lower_case(pair.substr(0, scheme.size())) == scheme; });
   if (header.size() != 3 || header[0] != "n" || auth == pairs.end())
     return Error(Errc::malformed, "OAUTHBEARER: expected a header and a bearer token");
   Result<Identity> identity = check_(without_blanks(auth->substr(scheme.size())));

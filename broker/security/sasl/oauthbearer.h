@@ -1,6 +1,8 @@
-// OAUTHBEARER (RFC 7628, KIP-768): the client shows a JSON Web Token (RFC 7519) that an issuer has signed.
+// OAUTHBEARER (RFC 7628, KIP-768): the client shows a JSON Web Token (RFC 7519) that an issuer has
+// signed.
 //
-// The broker does not refuse a bad token at once. It responds with a status, the client acknowledges that, and the login fails.
+// The broker does not refuse a bad token at once. It responds with a status, the client
+// acknowledges that, and the login fails.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +19,16 @@ namespace faultline::sasl {
 
 struct TokenRules {
   std::string issuer;  // If this is empty, any issuer is accepted.
-  std::vector<std::string> audiences;  // The token must name one of these audiences, unless the list is empty.
+  /// The token must name one of these audiences, unless the list is empty.
+  std::vector<std::string> audiences;
   std::string user_claim = "sub";
   std::int64_t clock_skew_seconds = 30;
 };
 
-/// The signature is checked before any claim is read. Errors: malformed, invalid_argument; not_found, as KeySet::verify.
-Result<Identity> check_jwt(std::string_view jwt, const KeySet& keys, const TokenRules& rules, WallTime now);
+/// The signature is checked before any claim is read. Errors: malformed, invalid_argument;
+/// not_found, as KeySet::verify.
+Result<Identity> check_jwt(std::string_view jwt, const KeySet& keys, const TokenRules& rules,
+                           WallTime now);
 
 /// Returns the client's first message.
 std::string bearer_token(std::string_view jwt);

@@ -1,4 +1,5 @@
-// PLAIN (RFC 4616): the client sends its name and its password as they are, so the mechanism is safe only inside TLS.
+// PLAIN (RFC 4616): the client sends its name and its password as they are, so the mechanism is
+// safe only inside TLS.
 #pragma once
 
 #include <string>

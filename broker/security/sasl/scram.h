@@ -26,7 +26,9 @@ class ScramServer {
   /// which is the same on all brokers and never changes.
   ScramServer(Mechanism mechanism, FindCredential find, std::string nonce, std::string secret);
 
-  Result<Step> operator()(std::string_view token) { return challenge_.empty() ? first_step(token) : final_step(token); }
+  Result<Step> operator()(std::string_view token) {
+    return challenge_.empty() ? first_step(token) : final_step(token);
+  }
 
  private:
   Result<Step> first_step(std::string_view token);
@@ -56,7 +58,8 @@ class ScramClient {
   std::string first_message() const { return "n,," + first_bare_; }
   /// Errors: malformed, also if the broker asks for too few iterations or too many.
   Result<std::string> final_message(std::string_view challenge, const SaltPassword& salted);
-  /// Errors: invalid_argument: the peer does not have the user's credential, so it is not the broker.
+  /// Errors: invalid_argument: the peer does not have the user's credential, so it is not the
+  /// broker.
   Result<> check_signature(std::string_view response) const;
 
  private:

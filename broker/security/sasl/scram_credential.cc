@@ -54,16 +54,18 @@ std::string hmac(Mechanism mechanism, std::string_view key, std::string_view byt
   return digest;
 }
 
-std::string salt_password(Mechanism mechanism, std::string_view password, std::string_view salt, std::int32_t iterations) {
-  const auto derive = mechanism == Mechanism::scram_sha_256 ? pbkdf2_hmac_sha256 : pbkdf2_hmac_sha512;
+std::string salt_password(Mechanism mechanism, std::string_view password, std::string_view salt,
+                          std::int32_t iterations) {
+  const auto derive =
+      mechanism == Mechanism::scram_sha_256 ? pbkdf2_hmac_sha256 : pbkdf2_hmac_sha512;
   std::string salted(digest_bytes(mechanism), '\0');
-  derive(password.size(), as_bytes(password).data(), static_cast<unsigned>(iterations), salt.size(), as_bytes(salt).data(),
-         salted.size(), writable(salted));
+  derive(password.size(), as_bytes(password).data(), static_cast<unsigned>(iterations), salt.size(),
+         as_bytes(salt).data(), salted.size(), writable(salted));
   return salted;
 }
 
-ScramCredential credential_of(Mechanism mechanism, std::string_view salted_password, std::string_view salt,
-                              std::int32_t iterations) {
+ScramCredential credential_of(Mechanism mechanism, std::string_view salted_password,
+                              std::string_view salt, std::int32_t iterations) {
   return {.salt = std::string(salt),
           .iterations = iterations,
           .stored_key = hash(mechanism, hmac(mechanism, salted_password, "Client Key")),

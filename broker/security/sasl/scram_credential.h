@@ -34,9 +34,10 @@ struct ScramCredential {
 std::string printable_nonce(Bytes random);
 
 /// Runs PBKDF2, which takes a few milliseconds.
-std::string salt_password(Mechanism mechanism, std::string_view password, std::string_view salt, std::int32_t iterations);
-ScramCredential credential_of(Mechanism mechanism, std::string_view salted_password, std::string_view salt,
-                              std::int32_t iterations);
+std::string salt_password(Mechanism mechanism, std::string_view password, std::string_view salt,
+                          std::int32_t iterations);
+ScramCredential credential_of(Mechanism mechanism, std::string_view salted_password,
+                              std::string_view salt, std::int32_t iterations);
 
 std::size_t digest_bytes(Mechanism mechanism);
 std::string hash(Mechanism mechanism, std::string_view bytes);

@@ -11,7 +11,8 @@ namespace {
 std::optional<std::string> decoded(base64_decode_ctx& decoder, std::string_view text) {
   std::string bytes(BASE64_DECODE_LENGTH(text.size()), '\0');
   std::size_t size = bytes.size();
-  if (base64_decode_update(&decoder, &size, reinterpret_cast<std::uint8_t*>(bytes.data()), text.size(), text.data()) == 0)
+  if (base64_decode_update(&decoder, &size, reinterpret_cast<std::uint8_t*>(bytes.data()),
+                           text.size(), text.data()) == 0)
     return std::nullopt;
   if (base64_decode_final(&decoder) == 0) return std::nullopt;
   bytes.resize(size);
@@ -40,7 +41,8 @@ std::optional<std::string> from_base64url(std::string_view text) {
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
-  for (std::size_t end = text.find(separator); end != std::string_view::npos; end = text.find(separator)) {
+  for (std::size_t end = text.find(separator); end != std::string_view::npos;
+       end = text.find(separator)) {
     parts.push_back(text.substr(0, end));
     text.remove_prefix(end + 1);
   }

@@ -1,4 +1,5 @@
-// The encodings and the comparison that the mechanisms share. Bytes are held in strings here, since tokens are text.
+// The encodings and the comparison that the mechanisms share. Bytes are held in strings here, since
+// tokens are text.
 #pragma once
 
 #include <optional>

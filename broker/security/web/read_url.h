@@ -16,13 +16,15 @@ namespace faultline::web {
 /// A request with a Form is sent as a POST.
 struct Form {
   std::string authorization;  // The value of the Authorization header.
-  std::string fields;  // The format is "NAME=VALUE&...". See form_encoded().
+  std::string fields;         // The format is "NAME=VALUE&...". See form_encoded().
 };
 
 /// Returns the content of a file:, http: or https: URL, at most 1 MiB. Redirects are not followed.
 /// Suspends.
-/// Errors: invalid_argument (the URL, or a status other than 200), malformed, too_large; those of the network and of Secrets.
-Result<std::string> read_url(const Env& env, std::string_view url, Time deadline, const Form* form = nullptr);
+/// Errors: invalid_argument (the URL, or a status other than 200), malformed, too_large; those of
+/// the network and of Secrets.
+Result<std::string> read_url(const Env& env, std::string_view url, Time deadline,
+                             const Form* form = nullptr);
 
 /// Encodes `text` as a form value (application/x-www-form-urlencoded).
 std::string form_encoded(std::string_view text);

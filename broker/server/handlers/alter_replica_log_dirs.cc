@@ -8,15 +8,21 @@
 
 namespace faultline {
 
-protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request) {
+protocol::AlterReplicaLogDirsResponse handle(HandlerContext context,
+                                             const protocol::AlterReplicaLogDirsRequest& request) {
   LogDirectories& directories = context.broker.log_directories();
   const auto code_of = [&](const std::string& path, const std::string& topic, std::int32_t index) {
     const auto wanted = std::ranges::find(directories.all(), path, &LogDirectory::path);
-    if (wanted == directories.all().end() || !wanted->takes_logs) return ErrorCode::log_dir_not_found;
+    if (wanted == directories.all().end() || !wanted->takes_logs)
+      return ErrorCode::log_dir_not_found;
     if (wanted->failure) return ErrorCode::kafka_storage_error;
     const auto replica = context.broker.replicas().partition(topic, index);
-    if (replica) return directories.home_of((*replica)->id()) == &*wanted ? ErrorCode::none : ErrorCode::policy_violation;
-    return replica.error().code == ErrorCode::kafka_storage_error ? replica.error().code : ErrorCode::replica_not_available;
+    if (replica)
+      return directories.home_of((*replica)->id()) == &*wanted ? ErrorCode::none
+                                                               : ErrorCode::policy_violation;
+    return replica.error().code == ErrorCode::kafka_storage_error
+               ? replica.error().code
+               : ErrorCode::replica_not_available;
   };
 
   protocol::AlterReplicaLogDirsResponse response;

@@ -9,8 +9,8 @@ namespace faultline {
 namespace {
 
 /// Returns whether the caller has the permission, and caches a positive result in `granted`.
-bool is_granted(const HandlerContext& context, GrantedNames& granted, acl::Operation operation, acl::ResourceType type,
-                std::string_view name) {
+bool is_granted(const HandlerContext& context, GrantedNames& granted, acl::Operation operation,
+                acl::ResourceType type, std::string_view name) {
   std::int64_t acls_as_of = context.broker.image().acls_as_of();
   if (bug(bugs::access_remembered)) acls_as_of = 0;
   if (granted.contains(name, context.caller.principal, acls_as_of)) return true;
@@ -22,21 +22,25 @@ bool is_granted(const HandlerContext& context, GrantedNames& granted, acl::Opera
 
 bool has_transactional_batch(const protocol::ProduceRequest::Topic& topic) {
   return std::ranges::any_of(topic.partition_data, [](const auto& partition) {
-    const Result<protocol::BatchView> batch = protocol::BatchView::parse(partition.records.joined());
+    const Result<protocol::BatchView> batch =
+        protocol::BatchView::parse(partition.records.joined());
     return batch && batch->is_transactional();
   });
 }
 
 /// A transactional batch without a transactional id is refused when it is appended.
-bool may_use_transactional_id(const HandlerContext& context, const protocol::ProduceRequest& request) {
-  return !request.transactional_id || std::ranges::none_of(request.topic_data, has_transactional_batch) ||
+bool may_use_transactional_id(const HandlerContext& context,
+                              const protocol::ProduceRequest& request) {
+  return !request.transactional_id ||
+         std::ranges::none_of(request.topic_data, has_transactional_batch) ||
          is_granted(context, context.caller.writable_transactional_ids, acl::Operation::write,
                     acl::ResourceType::transactional_id, *request.transactional_id);
 }
 
 ErrorCode write_error(const HandlerContext& context, const protocol::ProduceRequest::Topic& topic) {
   if (topic.name.empty() && !topic.topic_id.is_zero()) return ErrorCode::unknown_topic_id;
-  return is_granted(context, context.caller.writable_topics, acl::Operation::write, acl::ResourceType::topic, topic.name)
+  return is_granted(context, context.caller.writable_topics, acl::Operation::write,
+                    acl::ResourceType::topic, topic.name)
              ? ErrorCode::none
              : ErrorCode::topic_authorization_failed;
 }
@@ -44,17 +48,19 @@ ErrorCode write_error(const HandlerContext& context, const protocol::ProduceRequ
 }  // namespace
 
 bool may_read(const HandlerContext& context, std::string_view topic) {
-  return !is_checked(context) ||
-         is_granted(context, context.caller.readable_topics, acl::Operation::read, acl::ResourceType::topic, topic);
+  return !is_checked(context) || is_granted(context, context.caller.readable_topics,
+                                            acl::Operation::read, acl::ResourceType::topic, topic);
 }
 
-std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context, protocol::ProduceRequest& request) {
+std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context,
+                                                              protocol::ProduceRequest& request) {
   std::vector<protocol::ProduceResponse::Topic> refused;
   if (!is_checked(context)) return refused;
   const bool may_transact = may_use_transactional_id(context, request);
   std::erase_if(request.topic_data, [&](const protocol::ProduceRequest::Topic& topic) {
     if (request.topic_data.size() > 1) maybe_yield();
-    const ErrorCode code = may_transact ? write_error(context, topic) : ErrorCode::transactional_id_authorization_failed;
+    const ErrorCode code = may_transact ? write_error(context, topic)
+                                        : ErrorCode::transactional_id_authorization_failed;
     if (code == ErrorCode::none) return false;
     refused.push_back({topic.name, {}, topic.topic_id});
     for (const auto& wanted : topic.partition_data) {

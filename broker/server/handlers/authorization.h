@@ -25,14 +25,15 @@ inline access::Access access_of(const HandlerContext& context) {
           maybe_yield};
 }
 
-/// Whether the caller has Read on the topic. A refusal is logged. The partitions of a fetch session are not in its requests, so
-/// the handler asks for each partition that it reads or reports.
+/// Whether the caller has Read on the topic. A refusal is logged. The partitions of a fetch session
+/// are not in its requests, so the handler asks for each partition that it reads or reports.
 bool may_read(const HandlerContext& context, std::string_view topic);
 
 /// Removes the topics that the caller may not write to. Removes all topics if a batch is
 /// transactional and the caller lacks Write on the transactional id (CVE-2018-17196). Returns: the
 /// responses for the removed topics. May suspend.
 /// Requires: the name is filled in for each topic whose id this broker knows.
-std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context, protocol::ProduceRequest& request);
+std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context,
+                                                              protocol::ProduceRequest& request);
 
 }  // namespace faultline

@@ -17,13 +17,15 @@ constexpr std::int32_t bit_field(std::initializer_list<acl::Operation> operation
 }
 
 inline constexpr std::int32_t all_topic_operations =
-    bit_field({acl::Operation::read, acl::Operation::write, acl::Operation::create, acl::Operation::describe,
-               acl::Operation::remove, acl::Operation::alter, acl::Operation::describe_configs, acl::Operation::alter_configs});
+    bit_field({acl::Operation::read, acl::Operation::write, acl::Operation::create,
+               acl::Operation::describe, acl::Operation::remove, acl::Operation::alter,
+               acl::Operation::describe_configs, acl::Operation::alter_configs});
 inline constexpr std::int32_t all_group_operations =
-    bit_field({acl::Operation::read, acl::Operation::describe, acl::Operation::remove, acl::Operation::describe_configs,
-               acl::Operation::alter_configs});
+    bit_field({acl::Operation::read, acl::Operation::describe, acl::Operation::remove,
+               acl::Operation::describe_configs, acl::Operation::alter_configs});
 inline constexpr std::int32_t all_cluster_operations =
-    bit_field({acl::Operation::create, acl::Operation::cluster_action, acl::Operation::describe_configs,
-               acl::Operation::alter_configs, acl::Operation::idempotent_write, acl::Operation::alter, acl::Operation::describe});
+    bit_field({acl::Operation::create, acl::Operation::cluster_action,
+               acl::Operation::describe_configs, acl::Operation::alter_configs,
+               acl::Operation::idempotent_write, acl::Operation::alter, acl::Operation::describe});
 
 }  // namespace faultline

@@ -34,8 +34,9 @@ OfflineLogs offline_logs(Broker& broker) {
   return {offline.begin(), offline.end()};
 }
 
-protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
-                                                                const OfflineLogs& offline, std::string_view listener) {
+protocol::MetadataResponse::Topic::Partition describe_partition(
+    Broker& broker, const metadata::PartitionRecord& record, const OfflineLogs& offline,
+    std::string_view listener) {
   protocol::MetadataResponse::Topic::Partition partition;
   const bool broken_here = offline.contains({record.topic_id, record.partition});
   const auto can_serve = [&](BrokerId id) {
@@ -49,11 +50,13 @@ protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, 
     if (!can_serve(id)) partition.offline_replicas.push_back(id);
   }
   partition.leader_id = can_serve(record.leader) ? record.leader : metadata::no_broker;
-  if (partition.leader_id == metadata::no_broker) partition.error_code = ErrorCode::leader_not_available;
+  if (partition.leader_id == metadata::no_broker)
+    partition.error_code = ErrorCode::leader_not_available;
   return partition;
 }
 
-const metadata::PartitionRecord* find_partition(const ClusterImage& image, std::string_view topic, std::int32_t index) {
+const metadata::PartitionRecord* find_partition(const ClusterImage& image, std::string_view topic,
+                                                std::int32_t index) {
   const metadata::TopicImage* found = image.topic(topic);
   return found == nullptr ? nullptr : image.partition(found->id, index);
 }

@@ -14,10 +14,13 @@
 namespace faultline {
 
 /// Where the clients of `listener` reach a broker; nullptr if it has no listener of that name.
-const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker, std::string_view listener);
+const metadata::Endpoint* client_endpoint(const metadata::BrokerRecord& broker,
+                                          std::string_view listener);
 
-/// Whether the broker is registered with that listener, and not fenced. Clients are told of no other brokers.
-bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id, std::string_view listener);
+/// Whether the broker is registered with that listener, and not fenced. Clients are told of no
+/// other brokers.
+bool is_alive(const metadata::ClusterImage& image, metadata::BrokerId id,
+              std::string_view listener);
 
 /// Returns the broker that is reported to clients as the controller, or -1 if no broker is alive.
 /// Any broker works, since all forward such requests to the active controller. The quorum leader
@@ -30,11 +33,13 @@ OfflineLogs offline_logs(Broker& broker);
 
 /// Describes a partition for a Metadata response. A broker that cannot serve the partition is never
 /// named as its leader.
-protocol::MetadataResponse::Topic::Partition describe_partition(Broker& broker, const metadata::PartitionRecord& record,
-                                                                const OfflineLogs& offline, std::string_view listener);
+protocol::MetadataResponse::Topic::Partition describe_partition(
+    Broker& broker, const metadata::PartitionRecord& record, const OfflineLogs& offline,
+    std::string_view listener);
 
 /// Returns the committed state of a partition, or nullptr.
-const metadata::PartitionRecord* find_partition(const metadata::ClusterImage& image, std::string_view topic, std::int32_t index);
+const metadata::PartitionRecord* find_partition(const metadata::ClusterImage& image,
+                                                std::string_view topic, std::int32_t index);
 
 /// Returns whether the error makes a client ask another broker.
 constexpr bool is_elsewhere(ErrorCode code) {
@@ -45,8 +50,8 @@ constexpr bool is_elsewhere(ErrorCode code) {
 /// client need not ask for metadata first (KIP-951). `result` is the partition's entry in
 /// `response`.
 template <class Response, class PartitionResponse>
-void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition, PartitionResponse& result,
-                 Response& response, std::string_view listener) {
+void hint_leader(const metadata::ClusterImage& image, const metadata::PartitionRecord* partition,
+                 PartitionResponse& result, Response& response, std::string_view listener) {
   if (partition == nullptr || !is_alive(image, partition->leader, listener)) return;
   result.current_leader = {partition->leader, partition->leader_epoch};
   for (const auto& known : response.node_endpoints) {

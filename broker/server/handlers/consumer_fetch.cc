@@ -1,8 +1,8 @@
 // Fetch, for consumers: waits until min_bytes are available or max_wait has passed. Only then does
 // it take memory for the response and read.
 //
-// A consumer that names its rack is sent to a replica in that rack, if its version of the request allows it (KIP-392). The
-// replica serves it up to the high watermark that it knows.
+// A consumer that names its rack is sent to a replica in that rack, if its version of the request
+// allows it (KIP-392). The replica serves it up to the high watermark that it knows.
 #include <algorithm>
 
 #include "broker/protocol/client_batches.h"
@@ -31,7 +31,8 @@ constexpr std::size_t read_bytes_max = 4 << 20;
 constexpr std::size_t response_batches_max = 20'000;
 
 std::size_t wanted_bytes(const FetchTarget& target) {
-  return std::min(static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)), read_bytes_max);
+  return std::min(static_cast<std::size_t>(std::max(target.wanted->partition_max_bytes, 0)),
+                  read_bytes_max);
 }
 
 /// Returns the maximum size of the records in a response that is read now. The first batch may be
@@ -44,7 +45,8 @@ std::size_t response_bytes_max(const std::vector<FetchTarget>& targets, std::siz
     if (offset < log.log_start() || offset >= log.log_end()) continue;
     const std::size_t first_batch = log.batch_bytes_max(offset);
     most = std::max(most, first_batch);
-    total += std::min<std::size_t>(log.bytes_between(offset, log.log_end()), std::max(wanted_bytes(target), first_batch));
+    total += std::min<std::size_t>(log.bytes_between(offset, log.log_end()),
+                                   std::max(wanted_bytes(target), first_batch));
     maybe_yield();
   }
   return std::min(total, most);
@@ -58,11 +60,14 @@ constexpr protocol::Version zstd_readers_since = 10;
 
 /// Returns the number of bytes that a read would find now, up to `enough`. An out-of-range offset
 /// counts as enough, so that the client gets the error without delay.
-std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough, Reader reader) {
+std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough,
+                           Reader reader) {
   std::size_t total = 0;
   for (const FetchTarget& target : targets) {
     const std::int64_t offset = target.wanted->fetch_offset;
-    if (offset < target.partition->log_start_offset() || offset > target.partition->log_end_offset()) return enough;
+    if (offset < target.partition->log_start_offset() ||
+        offset > target.partition->log_end_offset())
+      return enough;
     total += target.partition->readable_bytes(offset, reader);
     if (total >= enough) return enough;
     if (total > 0) maybe_yield();
@@ -81,7 +86,8 @@ void put_bounds(const FetchTarget& target) {
 /// client's leader epoch. Removes those partitions from `targets`.
 void refuse_unreadable(std::vector<FetchTarget>& targets, ReadFrom from) {
   std::erase_if(targets, [&](const FetchTarget& target) {
-    const Outcome<> current = target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
+    const Outcome<> current =
+        target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from);
     if (!current) refuse_fetch(*target.response, current.error().code);
     return !current;
   });
@@ -110,7 +116,8 @@ void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
 /// the log. Removes those partitions from `targets`, and returns whether there were any.
 bool respond_to_diverged(std::vector<FetchTarget>& targets) {
   const std::size_t responded = std::erase_if(targets, [](const FetchTarget& target) {
-    const auto end = target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
+    const auto end =
+        target.partition->diverging(target.wanted->fetch_offset, target.wanted->last_fetched_epoch);
     if (!end) return false;
     target.response->diverging_epoch = {end->epoch, end->end_offset};
     put_bounds(target);
@@ -123,7 +130,8 @@ bool respond_to_diverged(std::vector<FetchTarget>& targets) {
 /// Removes those partitions from `targets`, and returns whether there were any.
 bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   const std::size_t sent = std::erase_if(targets, [&](const FetchTarget& target) {
-    const std::optional<BrokerId> preferred = target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
+    const std::optional<BrokerId> preferred =
+        target.partition->preferred_read_replica(rack, target.wanted->fetch_offset);
     if (!preferred) return false;
     target.response->preferred_read_replica = *preferred;
     put_bounds(target);
@@ -132,8 +140,8 @@ bool send_elsewhere(std::vector<FetchTarget>& targets, std::string_view rack) {
   return sent > 0;
 }
 
-void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from, OnDamage on_damage, Reader reader,
-                  LongWork work) {
+void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, ReadFrom from,
+                  OnDamage on_damage, Reader reader, LongWork work) {
   bool nothing_yet = true;
   std::size_t batches = 0;
   for (const FetchTarget& target : targets) {
@@ -144,7 +152,8 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
       // The read of an earlier partition may have waited for a repair. This partition's epoch may
       // have changed meanwhile.
       TRY(target.partition->check_leader_epoch(target.wanted->current_leader_epoch, from));
-      return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage, reader);
+      return target.partition->read(target.wanted->fetch_offset, most, nothing_yet, from, on_damage,
+                                    reader);
     };
     Outcome<PartitionRead> read = check_and_read();
     if (!read) {
@@ -154,7 +163,8 @@ void read_targets(const std::vector<FetchTarget>& targets, std::size_t budget, R
 
     target.response->high_watermark = read->high_watermark;
     target.response->last_stable_offset = read->last_stable_offset;
-    if (reader == Reader::committed_consumer) target.response->aborted_transactions = std::move(read->aborted);
+    if (reader == Reader::committed_consumer)
+      target.response->aborted_transactions = std::move(read->aborted);
     target.response->log_start_offset = read->log_start_offset;
     nothing_yet = nothing_yet && read->records.empty();
     target.response->records = std::move(read->records);
@@ -173,8 +183,10 @@ void hide_own_data(const std::vector<FetchTarget>& targets) {
 
 }  // namespace
 
-Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context, const FetchRequest& request,
-                                                         protocol::Version version, FetchWait& wait) {
+Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
+                                                         const FetchRequest& request,
+                                                         protocol::Version version,
+                                                         FetchWait& wait) {
   FetchResult response;
   std::vector<FetchTarget> targets = find_targets(context, request, version, response.response);
   const Reader reader = consumer_with(request.isolation_level);
@@ -187,12 +199,15 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   const bool diverged = respond_to_diverged(targets);
   const bool sent_elsewhere = !request.rack_id.empty() && send_elsewhere(targets, request.rack_id);
 
-  auto most = static_cast<std::size_t>(std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
+  auto most = static_cast<std::size_t>(
+      std::clamp(request.max_bytes, 0, context.broker.config().fetch_max_bytes));
   // A response cannot hold more than `most`, so a wait for more would always last until the
   // deadline.
-  const std::size_t min_bytes = std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
+  const std::size_t min_bytes =
+      std::min(static_cast<std::size_t>(std::max(request.min_bytes, 0)), most);
   // A request without partitions only closes a fetch session, so it gets its response at once.
-  const bool may_wait = (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !sent_elsewhere;
+  const bool may_wait =
+      (!targets.empty() || wait.has_partitions_at_rest) && !diverged && !sent_elsewhere;
   if (may_wait && !has_errors(response.response)) {
     TRY(long_poll(context, targets, Reader::consumer, wait, wait.deadline,
                   [&] { return readable_bytes(targets, min_bytes, reader) >= min_bytes; }));
@@ -210,7 +225,8 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   if (!repairs) refuse_forbidden(context, targets);
   refuse_unreadable(targets, from);  // The client's leader epoch may have ended during the wait.
   respond_to_diverged(targets);
-  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader, {context.env.clock, context.caller});
+  read_targets(targets, most, from, repairs ? OnDamage::refuse : OnDamage::repair, reader,
+               {context.env.clock, context.caller});
 
   hint_leaders(context, response.response);
   if (!repairs) charge_or_withhold(context.caller, response.response);

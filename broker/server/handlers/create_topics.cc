@@ -31,7 +31,8 @@ void describe_configs(const ConfigSources& sources, const CreateTopicsRequest::T
   response.configs.emplace();
   for (const auto& key : topic_config_table().keys()) {
     const ConfigSources::Value value = sources.of_topic_key(key, overrides).front();
-    response.configs->push_back({std::string(key.name), value.text, false, static_cast<std::int8_t>(value.source), false});
+    response.configs->push_back(
+        {std::string(key.name), value.text, false, static_cast<std::int8_t>(value.source), false});
   }
 }
 

@@ -11,7 +11,8 @@
 
 namespace faultline {
 
-protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::DeleteRecordsRequest& request) {
+protocol::DeleteRecordsResponse handle(HandlerContext context,
+                                       const protocol::DeleteRecordsRequest& request) {
   using Request = protocol::DeleteRecordsRequest;
   using Response = protocol::DeleteRecordsResponse;
   struct UnderWay {
@@ -19,11 +20,14 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
     Deletion deletion;
   };
   std::map<std::pair<std::string, std::int32_t>, UnderWay> under_way;
-  const auto remove = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<std::int64_t> {
+  const auto remove = [&](const std::string& topic,
+                          const Request::Topic::Partition& wanted) -> Outcome<std::int64_t> {
     if (metadata::is_internal_topic(topic)) return ApiError(ErrorCode::invalid_topic_exception);
-    std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
+    std::shared_ptr<Partition> partition =
+        TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     const Deletion deletion = TRY(partition->delete_records_before(wanted.offset));
-    under_way.insert_or_assign({topic, wanted.partition_index}, UnderWay{std::move(partition), deletion});
+    under_way.insert_or_assign({topic, wanted.partition_index},
+                               UnderWay{std::move(partition), deletion});
     return deletion.offset;
   };
 
@@ -31,9 +35,13 @@ protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::D
   blank.low_watermark = -1;
   auto response = for_each_partition<Response>(
       {context.env.clock, context.caller}, request, remove,
-      [](Response::Topic::Partition& result, std::int64_t deleted) { result.low_watermark = deleted; }, blank);
+      [](Response::Topic::Partition& result, std::int64_t deleted) {
+        result.low_watermark = deleted;
+      },
+      blank);
 
-  const Time deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+  const Time deadline =
+      after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
   for (Response::Topic& topic : response.topics) {
     for (Response::Topic::Partition& result : topic.partitions) {
       if (result.error_code != ErrorCode::none) continue;

@@ -5,7 +5,8 @@
 
 namespace faultline {
 
-protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request) {
+protocol::DescribeClusterResponse handle(HandlerContext context,
+                                         const protocol::DescribeClusterRequest& request) {
   constexpr std::int8_t brokers_endpoint = 1;
   constexpr std::int8_t controllers_endpoint = 2;
 
@@ -13,13 +14,15 @@ protocol::DescribeClusterResponse handle(HandlerContext context, const protocol:
   protocol::DescribeClusterResponse response;
   response.endpoint_type = brokers_endpoint;
   if (request.endpoint_type != brokers_endpoint) {
-    response.error_code = request.endpoint_type == controllers_endpoint ? ErrorCode::mismatched_endpoint_type
-                                                                        : ErrorCode::unsupported_endpoint_type;
+    response.error_code = request.endpoint_type == controllers_endpoint
+                              ? ErrorCode::mismatched_endpoint_type
+                              : ErrorCode::unsupported_endpoint_type;
     response.error_message = "this listener serves the endpoints of brokers only";
     return response;
   }
 
-  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = all_cluster_operations;
   response.cluster_id = broker.cluster_id();
   response.controller_id = controller_for_clients(broker, context.caller.listener);
   for (const auto& [id, record] : broker.image().brokers()) {

@@ -16,12 +16,13 @@ namespace {
 protocol::ReplicaCompaction compaction_of(Partition& partition) {
   if (!partition.log().config().compaction) return {};
   const CompactionProgress& progress = partition.compaction_progress();
-  return {.clean_end = std::max(partition.log().compaction().clean_end, partition.log_start_offset()),
-          .log_end = partition.log_end_offset(),
-          .dirty_bytes = partition.compactor().plan().dirty_bytes,
-          .passes = progress.passes,
-          .percent = progress.percent,
-          .failure = progress.failure ? std::string(to_string(progress.failure->code)) : std::string()};
+  return {
+      .clean_end = std::max(partition.log().compaction().clean_end, partition.log_start_offset()),
+      .log_end = partition.log_end_offset(),
+      .dirty_bytes = partition.compactor().plan().dirty_bytes,
+      .passes = progress.passes,
+      .percent = progress.percent,
+      .failure = progress.failure ? std::string(to_string(progress.failure->code)) : std::string()};
 }
 
 using DirectoryResult = decltype(protocol::DescribeLogDirsResponse::results)::value_type;
@@ -30,9 +31,12 @@ DirectoryResult describe_directory(HandlerContext context, const LogDirectory& d
   const Duration timeout = std::chrono::milliseconds(context.broker.config().disk_timeout_ms);
   DirectoryResult result;
   result.log_dir = directory.path;
-  if (const Result<DiskSpace> space = directory.space(after(context.env.clock.now(), timeout))) {  // If the query fails, the sizes stay -1, which means unknown.
-    result.total_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
-    result.usable_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
+  // If the query fails, the sizes stay -1, which means unknown.
+  if (const Result<DiskSpace> space = directory.space(after(context.env.clock.now(), timeout))) {
+    result.total_bytes =
+        static_cast<std::int64_t>(std::min<std::uint64_t>(space->total_bytes, INT64_MAX));
+    result.usable_bytes =
+        static_cast<std::int64_t>(std::min<std::uint64_t>(space->free_bytes, INT64_MAX));
   }
   if (directory.failure) result.error_code = ErrorCode::kafka_storage_error;
   return result;
@@ -40,22 +44,26 @@ DirectoryResult describe_directory(HandlerContext context, const LogDirectory& d
 
 void add_replica(DirectoryResult& directory, Partition& partition) {
   const TopicPartition& name = partition.topic_partition();
-  if (directory.topics.empty() || directory.topics.back().name != name.topic) directory.topics.emplace_back().name = name.topic;
+  if (directory.topics.empty() || directory.topics.back().name != name.topic)
+    directory.topics.emplace_back().name = name.topic;
   auto& result = directory.topics.back().partitions.emplace_back();
   result.partition_index = name.partition;
   result.partition_size = static_cast<std::int64_t>(partition.log().size_bytes());
-  result.offset_lag = std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
+  result.offset_lag =
+      std::max<std::int64_t>(partition.high_watermark() - partition.log_end_offset(), 0);
   result.compaction = compaction_of(partition);
   result.unrepaired_offset = first_unrepaired(partition).value_or(-1);
 }
 
 }  // namespace
 
-protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request) {
+protocol::DescribeLogDirsResponse handle(HandlerContext context,
+                                         const protocol::DescribeLogDirsRequest& request) {
   LogDirectories& directories = context.broker.log_directories();
   protocol::DescribeLogDirsResponse response;
   for (const LogDirectory& directory : directories.all()) {
-    if (directory.takes_logs || directory.log_count > 0) response.results.push_back(describe_directory(context, directory));
+    if (directory.takes_logs || directory.log_count > 0)
+      response.results.push_back(describe_directory(context, directory));
     if (!directory.failure && directory.budget.refuses_writes(context.env.clock.now()))
       response.full_log_dirs.push_back(directory.path);
   }
@@ -78,10 +86,13 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol:
   for (const auto& [name, indexes] : wanted) {
     for (const std::int32_t index : indexes) {
       const auto found = here.find({name, index});
-      if (found == here.end()) continue;  // As in Kafka, the response omits partitions that are not in a directory.
+      // As in Kafka, the response omits partitions that are not in a directory.
+      if (found == here.end()) continue;
       const LogDirectory* const home = directories.home_of(found->second->id());
-      if (home == nullptr) continue;  // The log may have been removed while another log's damage was being read.
-      add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir), *found->second);
+      // The log may have been removed while another log's damage was being read.
+      if (home == nullptr) continue;
+      add_replica(*std::ranges::find(response.results, home->path, &DirectoryResult::log_dir),
+                  *found->second);
       here.erase(found);  // A partition that the request names again then costs nothing.
     }
   }

@@ -19,8 +19,11 @@ constexpr std::int32_t partitions_in_a_page_max = 2000;
 
 bool cursor_is_valid(const PageRequest& request) {
   if (!request.cursor) return true;
-  const auto is_cursor = [&](const PageRequest::Topic& topic) { return topic.name == request.cursor->topic_name; };
-  return request.cursor->partition_index >= 0 && (request.topics.empty() || std::ranges::any_of(request.topics, is_cursor));
+  const auto is_cursor = [&](const PageRequest::Topic& topic) {
+    return topic.name == request.cursor->topic_name;
+  };
+  return request.cursor->partition_index >= 0 &&
+         (request.topics.empty() || std::ranges::any_of(request.topics, is_cursor));
 }
 
 /// Returns the first partition of topic `name` that was not in an earlier page.
@@ -31,7 +34,8 @@ std::size_t first_in_page(const PageRequest& request, const std::string& name) {
 
 /// Returns the requested topics, or all topics if the request names none. Topics before the cursor
 /// are omitted.
-std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, const PageRequest& request) {
+std::set<std::string> names_from_cursor(const metadata::ClusterImage& image,
+                                        const PageRequest& request) {
   std::set<std::string> names;
   for (const PageRequest::Topic& topic : request.topics) {
     names.insert(topic.name);
@@ -44,9 +48,12 @@ std::set<std::string> names_from_cursor(const metadata::ClusterImage& image, con
   return names;
 }
 
-PageResponse::Topic::Partition described_in_page(Broker& broker, const metadata::PartitionRecord& record,
-                                                 const OfflineLogs& offline, std::string_view listener) {
-  const protocol::MetadataResponse::Topic::Partition partition = describe_partition(broker, record, offline, listener);
+PageResponse::Topic::Partition described_in_page(Broker& broker,
+                                                 const metadata::PartitionRecord& record,
+                                                 const OfflineLogs& offline,
+                                                 std::string_view listener) {
+  const protocol::MetadataResponse::Topic::Partition partition =
+      describe_partition(broker, record, offline, listener);
   PageResponse::Topic::Partition response;
   response.error_code = partition.error_code;
   response.partition_index = partition.partition_index;
@@ -66,7 +73,8 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
   PageResponse response;
   const metadata::ClusterImage& image = broker.image();
   const OfflineLogs offline = offline_logs(broker);
-  auto capacity = static_cast<std::size_t>(std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
+  auto capacity = static_cast<std::size_t>(
+      std::clamp(request.response_partition_limit, 1, partitions_in_a_page_max));
 
   for (const std::string& name : names_from_cursor(image, request)) {
     maybe_yield();
@@ -89,10 +97,11 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
     result.is_internal = metadata::is_internal_topic(name);
     const std::size_t first = first_in_page(request, name);
     for (std::size_t i = first; i < topic->partitions.size() && capacity > 0; ++i, --capacity)
-      result.partitions.push_back(described_in_page(broker, topic->partitions[i], offline, listener));
+      result.partitions.push_back(
+          described_in_page(broker, topic->partitions[i], offline, listener));
     if (first + result.partitions.size() < topic->partitions.size()) {
-      response.next_cursor =
-          protocol::DescribeTopicPartitionsCursor{name, static_cast<std::int32_t>(first + result.partitions.size())};
+      response.next_cursor = protocol::DescribeTopicPartitionsCursor{
+          name, static_cast<std::int32_t>(first + result.partitions.size())};
       break;
     }
   }
@@ -101,8 +110,10 @@ PageResponse describe_page(Broker& broker, const PageRequest& request, std::stri
 
 }  // namespace
 
-protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const PageRequest& request) {
-  if (cursor_is_valid(request)) return describe_page(context.broker, request, context.caller.listener);
+protocol::DescribeTopicPartitionsResponse handle(HandlerContext context,
+                                                 const PageRequest& request) {
+  if (cursor_is_valid(request))
+    return describe_page(context.broker, request, context.caller.listener);
   PageResponse response;
   for (const PageRequest::Topic& topic : request.topics) {
     PageResponse::Topic& result = response.topics.emplace_back();

@@ -6,8 +6,8 @@
 
 namespace faultline {
 
-protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
-                                                      const protocol::DescribeUserScramCredentialsRequest& request) {
+protocol::DescribeUserScramCredentialsResponse handle(
+    HandlerContext context, const protocol::DescribeUserScramCredentialsRequest& request) {
   const auto& credentials = context.broker.image().scram_credentials();
   std::map<std::string, int> times_named;
   if (request.users && !request.users->empty()) {
@@ -26,7 +26,8 @@ protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
       continue;
     }
 
-    for (auto own = credentials.lower_bound({user, 0}); own != credentials.end() && own->second.user == user; ++own)
+    for (auto own = credentials.lower_bound({user, 0});
+         own != credentials.end() && own->second.user == user; ++own)
       result.credential_infos.push_back({own->second.mechanism, own->second.iterations});
     if (!result.credential_infos.empty()) continue;
     result.error_code = ErrorCode::resource_not_found;

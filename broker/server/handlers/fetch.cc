@@ -9,10 +9,12 @@
 namespace faultline {
 namespace {
 
-FetchResult reject_unauthenticated(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
+FetchResult reject_unauthenticated(HandlerContext context, const protocol::FetchRequest& request,
+                                   protocol::Version version) {
   context.caller.dismissed = true;
   FetchResult response;
-  response.response.error_code = ErrorCode::cluster_authorization_failed;  // Only version 7 and later have this field.
+  // Only version 7 and later have this field.
+  response.response.error_code = ErrorCode::cluster_authorization_failed;
   for (const FetchTarget& target : find_targets(context, request, version, response.response))
     refuse_fetch(*target.response, ErrorCode::cluster_authorization_failed);
   return response;
@@ -35,22 +37,28 @@ FetchResult reject_unauthorized(const protocol::FetchRequest& request) {
   return result;
 }
 
-void note_unwritable(HandlerContext context, const protocol::FetchRequest& request, const Fetcher& follower) {
+void note_unwritable(HandlerContext context, const protocol::FetchRequest& request,
+                     const Fetcher& follower) {
   for (const protocol::FetchRequest::Unwritable& report : request.unwritable) {
     maybe_yield();
     const auto partition = context.broker.replicas().partition(report.topic_id, report.partition);
-    if (partition) (*partition)->on_follower_cannot_write({follower.replica, follower.broker_epoch}, report.leader_epoch);
+    if (partition)
+      (*partition)
+          ->on_follower_cannot_write({follower.replica, follower.broker_epoch},
+                                     report.leader_epoch);
   }
 }
 
 }  // namespace
 
-Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version) {
+Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                 protocol::Version version) {
   // Only nodes may fetch as followers, because a follower's position advances the high watermark
   // and so acknowledges records.
   const Fetcher fetcher = fetcher_of(request, version);
   if ((fetcher.is_replica() || fetcher.repairs()) && !context.caller.is_node)
-    return is_checked(context) ? reject_unauthorized(request) : reject_unauthenticated(context, request, version);
+    return is_checked(context) ? reject_unauthorized(request)
+                               : reject_unauthenticated(context, request, version);
   if (fetcher.is_replica()) note_unwritable(context, request, fetcher);
   return context.fetch_sessions.serve(context, request, version);
 }

@@ -17,7 +17,8 @@ constexpr protocol::Version replica_state_since = 15;
 constexpr Duration poll_time_max = 10s;
 
 // An unknown topic id has no name to check against the ACLs, and its error reveals nothing.
-bool is_forbidden(HandlerContext context, const FetchRequest::Topic& topic, protocol::Version version) {
+bool is_forbidden(HandlerContext context, const FetchRequest::Topic& topic,
+                  protocol::Version version) {
   if (version < fetch_has_topic_ids_since) return !may_read(context, topic.topic);
   const metadata::TopicImage* found = context.broker.image().topic(topic.topic_id);
   return found != nullptr && !may_read(context, found->name);
@@ -35,11 +36,12 @@ Time poll_deadline(HandlerContext context, const FetchRequest& request) {
   return after(context.env.clock.now(), std::min(wanted, poll_time_max));
 }
 
-std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest& request, protocol::Version version,
-                                      FetchResponse& response) {
+std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest& request,
+                                      protocol::Version version, FetchResponse& response) {
   const Replicas& replicas = context.broker.replicas();
   std::vector<FetchTarget> targets;
-  response.responses.resize(request.topics.size());  // The vector is sized first, because the targets keep pointers into it.
+  // The vector is sized first, because the targets keep pointers into it.
+  response.responses.resize(request.topics.size());
   for (std::size_t t = 0; t < request.topics.size(); ++t) {
     const FetchRequest::Topic& topic = request.topics[t];
     if (!context.caller.is_node) maybe_yield();
@@ -58,9 +60,10 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
         continue;
       }
 
-      Outcome<std::shared_ptr<Partition>> found = version >= fetch_has_topic_ids_since
-                                                      ? replicas.partition(topic.topic_id, wanted.partition)
-                                                      : replicas.partition(topic.topic, wanted.partition);
+      Outcome<std::shared_ptr<Partition>> found =
+          version >= fetch_has_topic_ids_since
+              ? replicas.partition(topic.topic_id, wanted.partition)
+              : replicas.partition(topic.topic, wanted.partition);
       if (found) {
         const std::int32_t epoch = (*found)->leader_epoch();
         targets.push_back({*std::move(found), &wanted, &result, epoch});
@@ -85,22 +88,24 @@ void hint_leaders(HandlerContext context, FetchResponse& response) {
   for (FetchResponse::Topic& topic : response.responses) {
     for (FetchedPartition& result : topic.partitions) {
       if (!is_elsewhere(result.error_code)) continue;
-      const metadata::PartitionRecord* partition = topic.topic.empty()
-                                                       ? image.partition(topic.topic_id, result.partition_index)
-                                                       : find_partition(image, topic.topic, result.partition_index);
+      const metadata::PartitionRecord* partition =
+          topic.topic.empty() ? image.partition(topic.topic_id, result.partition_index)
+                              : find_partition(image, topic.topic, result.partition_index);
       hint_leader(image, partition, result, response, context.caller.listener);
     }
   }
 }
 
 bool was_read(const FetchedPartition& response) {
-  return response.error_code == ErrorCode::none && response.diverging_epoch == decltype(response.diverging_epoch){};
+  return response.error_code == ErrorCode::none &&
+         response.diverging_epoch == decltype(response.diverging_epoch){};
 }
 
 bool has_errors(const FetchResponse& response) {
   return std::ranges::any_of(response.responses, [](const FetchResponse::Topic& topic) {
-    return std::ranges::any_of(topic.partitions,
-                               [](const FetchedPartition& result) { return result.error_code != ErrorCode::none; });
+    return std::ranges::any_of(topic.partitions, [](const FetchedPartition& result) {
+      return result.error_code != ErrorCode::none;
+    });
   });
 }
 
@@ -112,10 +117,12 @@ std::size_t record_bytes(const FetchResponse& response) {
   return total;
 }
 
-std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet, Reader reader) {
+std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet,
+                       Reader reader) {
   const protocol::FetchResponse::Topic::Partition& response = *target.response;
   if (!response.records.empty()) return budget - std::min(budget, response.records.size());
-  const bool has_more = was_read(response) && target.partition->readable_bytes(target.wanted->fetch_offset, reader) > 0;
+  const bool has_more = was_read(response) &&
+                        target.partition->readable_bytes(target.wanted->fetch_offset, reader) > 0;
   return has_more && !nothing_yet ? 0 : budget;
 }
 

@@ -35,15 +35,17 @@ struct Fetcher {
   bool is_replica() const { return replica >= 0; }
   /// Returns whether a broker is fetching a good copy of damaged batches. It reads like a consumer,
   /// but sends its broker epoch, which no consumer can do.
-  bool repairs() const { return !is_replica() && broker_epoch != replication::unknown_broker_epoch; }
+  bool repairs() const {
+    return !is_replica() && broker_epoch != replication::unknown_broker_epoch;
+  }
   bool is_consumer() const { return !is_replica() && !repairs(); }
 };
 Fetcher fetcher_of(const protocol::FetchRequest& request, protocol::Version version);
 
 /// Adds an entry to `response` for each partition of the request, in request order. Returns: the
 /// partitions that this broker holds. The entries of the other partitions get an error.
-std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version,
-                                      protocol::FetchResponse& response);
+std::vector<FetchTarget> find_targets(HandlerContext context, const protocol::FetchRequest& request,
+                                      protocol::Version version, protocol::FetchResponse& response);
 
 /// Makes `result` contain only an error.
 void refuse_fetch(protocol::FetchResponse::Topic::Partition& result, ErrorCode code);
@@ -65,7 +67,8 @@ Time poll_deadline(HandlerContext context, const protocol::FetchRequest& request
 /// handler.
 struct FetchWait {
   Time deadline;
-  bool has_partitions_at_rest = false;  // Whether the session has idle partitions, which the handler does not see.
+  /// Whether the session has idle partitions, which the handler does not see.
+  bool has_partitions_at_rest = false;
   bool outdated = false;  // Whether an idle partition has changed or the session has ended.
   Event changed{};
 };
@@ -74,16 +77,18 @@ struct FetchWait {
 /// connection ends, or `wait` is outdated. Suspends. `enough` is called whenever there may be more
 /// for `reader` to read. Errors: cancelled.
 template <class Enough>
-Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader, FetchWait& wait, Time deadline,
-                   Enough enough) {
+Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targets, Reader reader,
+                   FetchWait& wait, Time deadline, Enough enough) {
   Event& changed = wait.changed;
   changed.reset();
 
   struct Watch {
     const std::vector<FetchTarget>& targets;
     Event& event;
-    Watch(const std::vector<FetchTarget>& watched, Event& set, Reader reader) : targets(watched), event(set) {
-      for (const FetchTarget& target : targets) target.watched = target.partition->watchers().add(event, reader);
+    Watch(const std::vector<FetchTarget>& watched, Event& set, Reader reader)
+        : targets(watched), event(set) {
+      for (const FetchTarget& target : targets)
+        target.watched = target.partition->watchers().add(event, reader);
     }
     ~Watch() {
       for (const FetchTarget& target : targets) {
@@ -96,7 +101,9 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
 
   const Watch watch(targets, changed, reader);
   const LongPolls::Registration poll(context.caller.polls, changed);
-  const auto epoch_ended = [](const FetchTarget& target) { return target.partition->leader_epoch() != target.leader_epoch; };
+  const auto epoch_ended = [](const FetchTarget& target) {
+    return target.partition->leader_epoch() != target.leader_epoch;
+  };
 
   // A fetch may exceed the clients' usual wait only while no other request needs its memory.
   constexpr Duration usual_wait = 500ms;
@@ -107,7 +114,8 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
     return std::ranges::none_of(targets, epoch_ended);
   };
   while (keeps_waiting()) {
-    const Result<> woken = changed.wait(std::min(deadline, after(context.env.clock.now(), usual_wait)));
+    const Result<> woken =
+        changed.wait(std::min(deadline, after(context.env.clock.now(), usual_wait)));
     if (!woken && woken.error() != Errc::timed_out) return woken.error();
     const Time now = context.env.clock.now();
     if (now >= deadline || (now >= may_wait_until && context.caller.memory.contended())) return {};
@@ -119,14 +127,19 @@ Result<> long_poll(HandlerContext context, const std::vector<FetchTarget>& targe
 
 /// Both handlers assume that the request names all of its partitions. Returns: nothing if `wait`
 /// became outdated while they waited. Errors: cancelled.
-Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context, const protocol::FetchRequest& request,
-                                                         protocol::Version version, FetchWait& wait);
-Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context, const protocol::FetchRequest& request,
+Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
+                                                         const protocol::FetchRequest& request,
+                                                         protocol::Version version,
+                                                         FetchWait& wait);
+Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context,
+                                                        const protocol::FetchRequest& request,
                                                         protocol::Version version, FetchWait& wait);
 
-/// How many of the response's `budget` bytes are left after `target` was read. None if the partition has batches that did not
-/// fit: the response stops there, and the client's next request begins there. Otherwise a partition with large batches could wait
-/// for ever. `nothing_yet`: the response has no records so far.
-std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet, Reader reader);
+/// How many of the response's `budget` bytes are left after `target` was read. None if the
+/// partition has batches that did not fit: the response stops there, and the client's next request
+/// begins there. Otherwise a partition with large batches could wait for ever. `nothing_yet`: the
+/// response has no records so far.
+std::size_t left_after(const FetchTarget& target, std::size_t budget, bool nothing_yet,
+                       Reader reader);
 
 }  // namespace faultline

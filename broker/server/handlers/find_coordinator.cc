@@ -19,10 +19,14 @@ constexpr TracePoint internal_topic_refused{"coordinator.topic_refused", TraceLe
 Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t key_type) {
   constexpr std::int32_t timeout_ms = 3000;
   if (key_type != 0 && key_type != 1)
-    return ApiError(ErrorCode::invalid_request, "there are coordinators of groups and of transactions");
-  const std::string_view name = key_type == 0 ? metadata::offsets_topic : metadata::transactions_topic;
-  if (level_of(context.broker.image(), metadata::metadata_version) < metadata::metadata_version_of_coordinators) {
-    return ApiError(ErrorCode::coordinator_not_available, "coordinators begin when all registered brokers are upgraded");
+    return ApiError(ErrorCode::invalid_request,
+                    "there are coordinators of groups and of transactions");
+  const std::string_view name =
+      key_type == 0 ? metadata::offsets_topic : metadata::transactions_topic;
+  if (level_of(context.broker.image(), metadata::metadata_version) <
+      metadata::metadata_version_of_coordinators) {
+    return ApiError(ErrorCode::coordinator_not_available,
+                    "coordinators begin when all registered brokers are upgraded");
   }
   if (context.broker.image().topic(name) != nullptr) return name;
 
@@ -30,37 +34,52 @@ Outcome<std::string_view> coordinator_topic(HandlerContext context, std::int8_t 
   request.timeout_ms = timeout_ms;
   request.topics.push_back(internal_topic(context.broker.config(), name));
   for (const auto& response : forward(context, request, Rights::of_broker).topics) {
-    if (response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists) continue;
-    const std::string why = response.error_message.value_or(std::string(to_string(response.error_code)));
+    if (response.error_code == ErrorCode::none ||
+        response.error_code == ErrorCode::topic_already_exists)
+      continue;
+    const std::string why =
+        response.error_message.value_or(std::string(to_string(response.error_code)));
     context.env.trace.emit(internal_topic_refused, {{"topic", name}, {"why", why}});
-    return ApiError(ErrorCode::coordinator_not_available, std::string(name) + " cannot be created yet: " + why);
+    return ApiError(ErrorCode::coordinator_not_available,
+                    std::string(name) + " cannot be created yet: " + why);
   }
   return name;
 }
 
-FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::string_view>& topic_name, const std::string& key) {
+FoundCoordinator coordinator_of(HandlerContext context, const Outcome<std::string_view>& topic_name,
+                                const std::string& key) {
   if (!topic_name) return {key, -1, "", -1, topic_name.error().code, topic_name.error().message};
   const metadata::ClusterImage& image = context.broker.image();
   metadata::BrokerId leader = replication::no_broker;
-  if (const metadata::TopicImage* topic = image.topic(*topic_name); topic != nullptr && !topic->partitions.empty()) {
-    leader = image.partition(topic->id, coordinator::partition_of_key(key, topic->partitions.size()))->leader;
+  if (const metadata::TopicImage* topic = image.topic(*topic_name);
+      topic != nullptr && !topic->partitions.empty()) {
+    leader =
+        image.partition(topic->id, coordinator::partition_of_key(key, topic->partitions.size()))
+            ->leader;
   }
   if (!is_alive(image, leader, context.caller.listener)) {
-    return {key, -1, "", -1, ErrorCode::coordinator_not_available, "the coordinator's partition has no leader"};
+    return {key,
+            -1,
+            "",
+            -1,
+            ErrorCode::coordinator_not_available,
+            "the coordinator's partition has no leader"};
   }
-  const metadata::Endpoint& endpoint = *client_endpoint(*image.broker(leader), context.caller.listener);
+  const metadata::Endpoint& endpoint =
+      *client_endpoint(*image.broker(leader), context.caller.listener);
   return {key, leader, endpoint.host, endpoint.port, ErrorCode::none, std::nullopt};
 }
 
 }  // namespace
 
-protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request) {
+protocol::FindCoordinatorResponse handle(HandlerContext context,
+                                         const protocol::FindCoordinatorRequest& request) {
   wait_for_likely_failover(context);
   const Outcome<std::string_view> topic = coordinator_topic(context, request.key_type);
   // Each version has either the single key or the list, and its encoder leaves the other out.
   const FoundCoordinator single = coordinator_of(context, topic, request.key);
-  protocol::FindCoordinatorResponse response{0, single.error_code, single.error_message, single.node_id, single.host, single.port,
-                                             {}};
+  protocol::FindCoordinatorResponse response{
+      0, single.error_code, single.error_message, single.node_id, single.host, single.port, {}};
   for (const std::string& key : request.coordinator_keys) {
     maybe_yield();
     response.coordinators.push_back(coordinator_of(context, topic, key));

@@ -11,7 +11,8 @@ constexpr Duration timeout_at_stop = 2s;
 
 }  // namespace
 
-Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline) {
+Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds,
+                           Time deadline) {
   while (!holds()) {
     const std::int64_t next = context.broker.replicas().applied() + 1;
     TRY(context.broker.wait_metadata(next, deadline));
@@ -23,9 +24,11 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
 // to apply it, for example with thousands of new logs on a slow disk. A client that got no response
 // in time would retry, and be told that its own topic already exists.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline) {
-  constexpr Duration longest = 15s;  // This is half of request.timeout.ms. Clients close the connection after the full timeout.
+  // This is half of request.timeout.ms. Clients close the connection after the full timeout.
+  constexpr Duration longest = 15s;
   const Time now = context.env.clock.now();
-  static_cast<void>(context.broker.wait_metadata(applied, after(now, std::min((deadline - now) / 2, longest))));
+  static_cast<void>(
+      context.broker.wait_metadata(applied, after(now, std::min((deadline - now) / 2, longest))));
 }
 
 void wait_for_likely_failover(HandlerContext context) {
@@ -39,7 +42,8 @@ void wait_for_likely_failover(HandlerContext context) {
 
 bool needs_envelope(const HandlerContext& context) {
   if (bug(bugs::forwarded_as_broker)) return false;
-  return !context.caller.is_node && (context.broker.authorizer() != nullptr || context.broker.image().acls().size() > 0);
+  return !context.caller.is_node &&
+         (context.broker.authorizer() != nullptr || context.broker.image().acls().size() > 0);
 }
 
 void while_wanted(HandlerContext context, const std::function<void()>& work) {
@@ -52,7 +56,8 @@ void while_wanted(HandlerContext context, const std::function<void()>& work) {
     finished_or_unwanted.set();
   });
   const LongPolls::Registration poll(context.caller.polls, finished_or_unwanted);
-  while (!finished && !context.caller.polls.ended() && finished_or_unwanted.wait()) finished_or_unwanted.reset();
+  while (!finished && !context.caller.polls.ended() && finished_or_unwanted.wait())
+    finished_or_unwanted.reset();
   if (!finished) {
     finished_or_unwanted.reset();
     static_cast<void>(finished_or_unwanted.wait(after(context.env.clock.now(), timeout_at_stop)));

@@ -30,18 +30,20 @@ Time deadline_of(HandlerContext context, const Request& request) {
 
 /// Suspends until `holds()` is true. It is called whenever this broker has applied newer metadata.
 /// Errors: timed_out, cancelled.
-Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds, Time deadline);
+Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& holds,
+                           Time deadline);
 
 /// Suspends until this broker has applied the metadata up to `applied`, but returns well before
 /// `deadline`.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline);
 
-/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before there is a new one. If the
-/// response named the old leader, they would back off for up to a second before they ask again.
+/// Clients ask as soon as their connection to a killed leader breaks, some milliseconds before
+/// there is a new one. If the response named the old leader, they would back off for up to a second
+/// before they ask again.
 void wait_for_likely_failover(HandlerContext context);
 
-/// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker stops, cancels it after a short
-/// time. Suspends.
+/// Runs `work` in a fiber of its own and waits for it. If the client disconnects or the broker
+/// stops, cancels it after a short time. Suspends.
 void while_wanted(HandlerContext context, const std::function<void()>& work);
 
 /// Whose rights the controller checks. The broker uses its own rights for what it needs in order to
@@ -53,10 +55,12 @@ enum class Rights : std::uint8_t { of_caller, of_broker };
 bool needs_envelope(const HandlerContext& context);
 
 template <class Request>
-Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const Request& request, Time deadline, Rights rights) {
+Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const Request& request,
+                                                   Time deadline, Rights rights) {
   const auto call = [&] {
     control::ControllerChannel& channel = context.broker.controller();
-    if (rights == Rights::of_broker || !needs_envelope(context)) return channel.call(request, deadline);
+    if (rights == Rights::of_broker || !needs_envelope(context))
+      return channel.call(request, deadline);
     return channel.call_for({context.caller.principal, context.caller.host}, request, deadline);
   };
   if constexpr (control::is_held_back<Request>) {
@@ -71,8 +75,10 @@ Result<client::ResponseTo<Request>> ask_controller(HandlerContext context, const
 
 /// Returns the controller's response, or an error response. Suspends.
 template <class Request>
-client::ResponseTo<Request> forward(HandlerContext context, const Request& request, Rights rights = Rights::of_caller) {
-  Result<client::ResponseTo<Request>> response = Error(Errc::timed_out, "the controller was not reached in time");
+client::ResponseTo<Request> forward(HandlerContext context, const Request& request,
+                                    Rights rights = Rights::of_caller) {
+  Result<client::ResponseTo<Request>> response =
+      Error(Errc::timed_out, "the controller was not reached in time");
   while_wanted(context, [&] {
     const Time deadline = deadline_of(context, request);
     response = ask_controller(context, request, deadline, rights);
@@ -83,7 +89,8 @@ client::ResponseTo<Request> forward(HandlerContext context, const Request& reque
     }
   });
   if (response) return *std::move(response);
-  // REQUEST_TIMED_OUT tells the client that the change may or may not have been made. That holds for every failure here.
+  // REQUEST_TIMED_OUT tells the client that the change may or may not have been made. That holds
+  // for every failure here.
   return refused(request, ApiError(ErrorCode::request_timed_out, to_string(response.error())));
 }
 

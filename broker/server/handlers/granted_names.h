@@ -1,5 +1,6 @@
-// GrantedNames: the resources on which one connection was found to have one right. A producer or a consumer names the same few
-// resources in each request, and a look-up here costs less than a check of the ACLs.
+// GrantedNames: the resources on which one connection was found to have one right. A producer or a
+// consumer names the same few resources in each request, and a look-up here costs less than a check
+// of the ACLs.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,8 @@ namespace faultline {
 
 class GrantedNames {
  public:
-  /// Forgets all names if they were granted to another principal, or by other ACLs (ClusterImage::acls_as_of).
+  /// Forgets all names if they were granted to another principal, or by other ACLs
+  /// (ClusterImage::acls_as_of).
   bool contains(std::string_view name, const std::string& principal, std::int64_t acls_as_of) {
     if (acls_as_of == acls_as_of_ && principal == principal_) return names_.contains(name);
     *this = {};

@@ -33,30 +33,50 @@ constexpr Reader consumer_with(std::int8_t isolation_level) {
 
 // The handlers are in alphabetical order. A handler never fails, but reports errors as codes in the
 // response.
-protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request);
-protocol::AlterReplicaLogDirsResponse handle(HandlerContext context, const protocol::AlterReplicaLogDirsRequest& request);
-protocol::CreateAclsResponse handle(HandlerContext context, const protocol::CreateAclsRequest& request);
-protocol::CreateTopicsResponse handle(HandlerContext context, const protocol::CreateTopicsRequest& request);
-protocol::DeleteAclsResponse handle(HandlerContext context, const protocol::DeleteAclsRequest& request);
-protocol::DeleteRecordsResponse handle(HandlerContext context, const protocol::DeleteRecordsRequest& request);
-protocol::DeleteTopicsResponse handle(HandlerContext context, const protocol::DeleteTopicsRequest& request);
-protocol::DescribeAclsResponse handle(HandlerContext context, const protocol::DescribeAclsRequest& request);
-protocol::DescribeClusterResponse handle(HandlerContext context, const protocol::DescribeClusterRequest& request);
-protocol::DescribeConfigsResponse handle(HandlerContext context, const protocol::DescribeConfigsRequest& request);
-protocol::DescribeLogDirsResponse handle(HandlerContext context, const protocol::DescribeLogDirsRequest& request);
-protocol::ListConfigResourcesResponse handle(HandlerContext context, const protocol::ListConfigResourcesRequest& request);
-protocol::DescribeTopicPartitionsResponse handle(HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
-protocol::DescribeUserScramCredentialsResponse handle(HandlerContext context,
-                                                      const protocol::DescribeUserScramCredentialsRequest& request);
-protocol::FindCoordinatorResponse handle(HandlerContext context, const protocol::FindCoordinatorRequest& request);
-protocol::IncrementalAlterConfigsResponse handle(HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
-protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request,
+protocol::AlterConfigsResponse handle(HandlerContext context,
+                                      const protocol::AlterConfigsRequest& request);
+protocol::AlterReplicaLogDirsResponse handle(HandlerContext context,
+                                             const protocol::AlterReplicaLogDirsRequest& request);
+protocol::CreateAclsResponse handle(HandlerContext context,
+                                    const protocol::CreateAclsRequest& request);
+protocol::CreateTopicsResponse handle(HandlerContext context,
+                                      const protocol::CreateTopicsRequest& request);
+protocol::DeleteAclsResponse handle(HandlerContext context,
+                                    const protocol::DeleteAclsRequest& request);
+protocol::DeleteRecordsResponse handle(HandlerContext context,
+                                       const protocol::DeleteRecordsRequest& request);
+protocol::DeleteTopicsResponse handle(HandlerContext context,
+                                      const protocol::DeleteTopicsRequest& request);
+protocol::DescribeAclsResponse handle(HandlerContext context,
+                                      const protocol::DescribeAclsRequest& request);
+protocol::DescribeClusterResponse handle(HandlerContext context,
+                                         const protocol::DescribeClusterRequest& request);
+protocol::DescribeConfigsResponse handle(HandlerContext context,
+                                         const protocol::DescribeConfigsRequest& request);
+protocol::DescribeLogDirsResponse handle(HandlerContext context,
+                                         const protocol::DescribeLogDirsRequest& request);
+protocol::ListConfigResourcesResponse handle(HandlerContext context,
+                                             const protocol::ListConfigResourcesRequest& request);
+protocol::DescribeTopicPartitionsResponse handle(
+    HandlerContext context, const protocol::DescribeTopicPartitionsRequest& request);
+protocol::DescribeUserScramCredentialsResponse handle(
+    HandlerContext context, const protocol::DescribeUserScramCredentialsRequest& request);
+protocol::FindCoordinatorResponse handle(HandlerContext context,
+                                         const protocol::FindCoordinatorRequest& request);
+protocol::IncrementalAlterConfigsResponse handle(
+    HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
+protocol::InitProducerIdResponse handle(HandlerContext context,
+                                        const protocol::InitProducerIdRequest& request,
                                         protocol::Version version);
-protocol::MetadataResponse handle(HandlerContext context, const protocol::MetadataRequest& request, protocol::Version version);
-protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::ListOffsetsRequest& request,
+protocol::MetadataResponse handle(HandlerContext context, const protocol::MetadataRequest& request,
+                                  protocol::Version version);
+protocol::ListOffsetsResponse handle(HandlerContext context,
+                                     const protocol::ListOffsetsRequest& request,
                                      protocol::Version version);
-protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const protocol::OffsetForLeaderEpochRequest& request);
-protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::UpdateFeaturesRequest& request,
+protocol::OffsetForLeaderEpochResponse handle(HandlerContext context,
+                                              const protocol::OffsetForLeaderEpochRequest& request);
+protocol::UpdateFeaturesResponse handle(HandlerContext context,
+                                        const protocol::UpdateFeaturesRequest& request,
                                         protocol::Version version);
 
 struct FetchResult {
@@ -64,14 +84,16 @@ struct FetchResult {
   MemoryCharge memory;  // The memory for the records, which is held until they are sent.
 };
 /// Waits for records as the request asks, then reads them. Suspends. Errors: cancelled.
-Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
+Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request,
+                                 protocol::Version version);
 
 /// Checks and appends the records. Returns: a function that waits until they are as safe as the
 /// request asks, and then returns the response. That function keeps `memory`. Fills in the names of
 /// topics that `request` identifies by id.
-/// Errors of that function: invalid_argument, with acks=0: no response can carry an error, so the connection has to be closed.
+/// Errors of that function: invalid_argument, with acks=0: no response can carry an error, so the
+/// connection has to be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
-FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request, protocol::Version version,
-                            MemoryCharge memory);
+FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request,
+                            protocol::Version version, MemoryCharge memory);
 
 }  // namespace faultline

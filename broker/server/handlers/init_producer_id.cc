@@ -7,8 +7,10 @@
 namespace faultline {
 namespace {
 
-Outcome<transaction::Producer> init_producer(Broker& broker, const protocol::InitProducerIdRequest& request) {
-  if ((request.producer_id == -1) != (request.producer_epoch == -1)) return ApiError(ErrorCode::invalid_request);
+Outcome<transaction::Producer> init_producer(Broker& broker,
+                                             const protocol::InitProducerIdRequest& request) {
+  if ((request.producer_id == -1) != (request.producer_epoch == -1))
+    return ApiError(ErrorCode::invalid_request);
   if (!request.transactional_id) {
     const std::int64_t id = TRY(broker.new_producer_id());
     return transaction::Producer{id, 0};
@@ -19,11 +21,14 @@ Outcome<transaction::Producer> init_producer(Broker& broker, const protocol::Ini
 
 }  // namespace
 
-protocol::InitProducerIdResponse handle(HandlerContext context, const protocol::InitProducerIdRequest& request,
+protocol::InitProducerIdResponse handle(HandlerContext context,
+                                        const protocol::InitProducerIdRequest& request,
                                         protocol::Version version) {
   constexpr protocol::Version fenced_since = 4;
   const Outcome<transaction::Producer> producer = init_producer(context.broker, request);
-  if (!producer) return {.error_code = known_to_producer(producer.error().code, version >= fenced_since), .producer_epoch = -1};
+  if (!producer)
+    return {.error_code = known_to_producer(producer.error().code, version >= fenced_since),
+            .producer_epoch = -1};
   return {.producer_id = producer->id, .producer_epoch = producer->epoch};
 }
 

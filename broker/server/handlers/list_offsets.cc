@@ -8,10 +8,12 @@
 namespace faultline {
 namespace {
 
-/// Clients of older versions do not know OFFSET_NOT_AVAILABLE. LEADER_NOT_AVAILABLE makes them ask again later, too.
+/// Clients of older versions do not know OFFSET_NOT_AVAILABLE. LEADER_NOT_AVAILABLE makes them ask
+/// again later, too.
 ErrorCode known_to_version(ErrorCode code, protocol::Version version) {
   constexpr protocol::Version offset_not_available_since = 5;
-  if (code == ErrorCode::offset_not_available && version < offset_not_available_since) return ErrorCode::leader_not_available;
+  if (code == ErrorCode::offset_not_available && version < offset_not_available_since)
+    return ErrorCode::leader_not_available;
   return code;
 }
 
@@ -31,28 +33,36 @@ bool has_timestamp(protocol::Version version, std::int64_t timestamp) {
 
 }  // namespace
 
-protocol::ListOffsetsResponse handle(HandlerContext context, const protocol::ListOffsetsRequest& request,
+protocol::ListOffsetsResponse handle(HandlerContext context,
+                                     const protocol::ListOffsetsRequest& request,
                                      protocol::Version version) {
   using Request = protocol::ListOffsetsRequest;
   using Response = protocol::ListOffsetsResponse;
-  const ReadFrom from = request.replica_id == debugging_replica_id ? ReadFrom::any_replica : ReadFrom::leader;
-  const auto find = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<OffsetAndTimestamp> {
+  const ReadFrom from =
+      request.replica_id == debugging_replica_id ? ReadFrom::any_replica : ReadFrom::leader;
+  const auto find = [&](const std::string& topic,
+                        const Request::Topic::Partition& wanted) -> Outcome<OffsetAndTimestamp> {
     const std::int64_t asked = wanted.timestamp;
-    if (!has_timestamp(version, asked)) return ApiError(ErrorCode::unsupported_version, "no such special timestamp");
-    const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition_index));
+    if (!has_timestamp(version, asked))
+      return ApiError(ErrorCode::unsupported_version, "no such special timestamp");
+    const std::shared_ptr<Partition> partition =
+        TRY(context.broker.replicas().partition(topic, wanted.partition_index));
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch, from));
     if (asked <= latest_tiered_timestamp) return OffsetAndTimestamp{};
-    Outcome<OffsetAndTimestamp> found = partition->find_offset(asked, from, consumer_with(request.isolation_level));
-    if (!found) return ApiError(known_to_version(found.error().code, version), found.error().message);
+    Outcome<OffsetAndTimestamp> found =
+        partition->find_offset(asked, from, consumer_with(request.isolation_level));
+    if (!found)
+      return ApiError(known_to_version(found.error().code, version), found.error().message);
     return found;
   };
 
-  return for_each_partition<Response>({context.env.clock, context.caller}, request, find,
-                                      [](Response::Topic::Partition& response, const OffsetAndTimestamp& found) {
-                                        response.offset = found.offset;
-                                        response.timestamp = found.timestamp_ms;
-                                        response.leader_epoch = found.leader_epoch;
-                                      });
+  return for_each_partition<Response>(
+      {context.env.clock, context.caller}, request, find,
+      [](Response::Topic::Partition& response, const OffsetAndTimestamp& found) {
+        response.offset = found.offset;
+        response.timestamp = found.timestamp_ms;
+        response.leader_epoch = found.leader_epoch;
+      });
 }
 
 }  // namespace faultline

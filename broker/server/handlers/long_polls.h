@@ -14,7 +14,9 @@ class LongPolls {
   /// A request that waits. `wakeup` is set when the polls end, and must outlive this object.
   class Registration {
    public:
-    Registration(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) { polls_.waiting_.push_back(&wakeup_); }
+    Registration(LongPolls& polls, Event& wakeup) : polls_(polls), wakeup_(wakeup) {
+      polls_.waiting_.push_back(&wakeup_);
+    }
     ~Registration() { std::erase(polls_.waiting_, &wakeup_); }
     Registration(const Registration&) = delete;
     Registration& operator=(const Registration&) = delete;

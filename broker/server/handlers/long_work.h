@@ -1,7 +1,8 @@
 // LongWork: ends a request of many costly parts when its client has gone.
 //
-// A client that has only shut its sending side looks like a client that has gone, and a producer with acks=0 may close its
-// connection at once. So the first seconds of a request are always granted.
+// A client that has only shut its sending side looks like a client that has gone, and a producer
+// with acks=0 may close its connection at once. So the first seconds of a request are always
+// granted.
 #pragma once
 
 #include "broker/protocol/outcome.h"
@@ -13,9 +14,11 @@ namespace faultline {
 class LongWork {
  public:
   /// Both arguments outlive this object.
-  LongWork(const Clock& clock, const Caller& caller) : clock_(clock), caller_(caller), next_look_(after(clock.now(), granted)) {}
+  LongWork(const Clock& clock, const Caller& caller)
+      : clock_(clock), caller_(caller), next_look_(after(clock.now(), granted)) {}
 
-  /// A handler calls this before each part. Does not suspend. Errors: REQUEST_TIMED_OUT, for this part and all later ones.
+  /// A handler calls this before each part. Does not suspend. Errors: REQUEST_TIMED_OUT, for this
+  /// part and all later ones.
   Outcome<> check_wanted() {
     if (clock_.now() < next_look_) return {};
     if (caller_.stream.peer_has_ended()) return ApiError(ErrorCode::request_timed_out);

@@ -1,9 +1,10 @@
 // Metadata: lists the brokers, and the leader and replicas of each partition.
 //
-// Version 0 asks for all topics with an empty list, later versions with null. A missing topic that a request names is created if
-// this broker's configuration allows it and, from version 4 on, the client agrees too. A request for all topics creates nothing.
-// As in Kafka, the response says that such a topic is unknown, and the client asks again: a client that has just deleted the
-// topic would otherwise conclude that it is still there.
+// Version 0 asks for all topics with an empty list, later versions with null. A missing topic that
+// a request names is created if this broker's configuration allows it and, from version 4 on, the
+// client agrees too. A request for all topics creates nothing. As in Kafka, the response says that
+// such a topic is unknown, and the client asks again: a client that has just deleted the topic
+// would otherwise conclude that it is still there.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -40,19 +41,22 @@ std::vector<Uuid> by_name(const ClusterImage& image) {
   return topics;
 }
 
-MetadataResponse::Topic describe_topic(HandlerContext context, const TopicImage& topic, const OfflineLogs& offline) {
+MetadataResponse::Topic describe_topic(HandlerContext context, const TopicImage& topic,
+                                       const OfflineLogs& offline) {
   MetadataResponse::Topic response;
   response.name = topic.name;
   response.topic_id = topic.id;
   response.is_internal = metadata::is_internal_topic(topic.name);
   for (const PartitionRecord& record : topic.partitions)
-    response.partitions.push_back(describe_partition(context.broker, record, offline, context.caller.listener));
+    response.partitions.push_back(
+        describe_partition(context.broker, record, offline, context.caller.listener));
   return response;
 }
 
 bool has_leaders(const ClusterImage& image, std::string_view name, std::string_view listener) {
   const TopicImage* topic = image.topic(name);
-  return topic != nullptr && std::ranges::all_of(topic->partitions, [&](const PartitionRecord& record) {
+  return topic != nullptr &&
+         std::ranges::all_of(topic->partitions, [&](const PartitionRecord& record) {
            return is_alive(image, record.leader, listener);
          });
 }
@@ -66,7 +70,8 @@ bool may_create_topic(const HandlerContext& context, const std::string& name) {
 /// Creates the topics, and waits for a limited time until they have leaders. Returns the errors of
 /// the topics that cannot be created. Temporary errors, such as a missing controller, are omitted,
 /// because clients treat most topic errors as permanent and would drop their unsent records.
-std::map<std::string, ErrorCode> create_missing(HandlerContext context, const std::set<std::string>& names) {
+std::map<std::string, ErrorCode> create_missing(HandlerContext context,
+                                                const std::set<std::string>& names) {
   std::map<std::string, ErrorCode> refused;
   protocol::CreateTopicsRequest request;
   request.timeout_ms = static_cast<std::int32_t>(new_topics_timeout.count());
@@ -81,7 +86,8 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
       refused[name] = legal.error().code;
       continue;
     }
-    if (metadata::is_internal_topic(name)) {  // The topic defaults do not suit a coordinator's topic.
+    // The topic defaults do not suit a coordinator's topic.
+    if (metadata::is_internal_topic(name)) {
       refused[name] = ErrorCode::invalid_topic_exception;
       continue;
     }
@@ -89,16 +95,21 @@ std::map<std::string, ErrorCode> create_missing(HandlerContext context, const st
     auto& topic = request.topics.emplace_back();
     topic.name = name;
     topic.num_partitions = context.broker.config().num_partitions;
-    topic.replication_factor = static_cast<std::int16_t>(context.broker.config().default_replication_factor);
+    topic.replication_factor =
+        static_cast<std::int16_t>(context.broker.config().default_replication_factor);
   }
   if (request.topics.empty()) return refused;
 
   const Time deadline = after(context.env.clock.now(), new_topics_timeout);
   for (const auto& response : forward_within_quota(context, request).topics) {
-    const bool is_there = response.error_code == ErrorCode::none || response.error_code == ErrorCode::topic_already_exists;
-    if (!is_there && !client::is_retriable(response.error_code)) refused[response.name] = response.error_code;
+    const bool is_there = response.error_code == ErrorCode::none ||
+                          response.error_code == ErrorCode::topic_already_exists;
+    if (!is_there && !client::is_retriable(response.error_code))
+      refused[response.name] = response.error_code;
     if (!is_there) continue;
-    const auto is_usable = [&] { return has_leaders(context.broker.image(), response.name, context.caller.listener); };
+    const auto is_usable = [&] {
+      return has_leaders(context.broker.image(), response.name, context.caller.listener);
+    };
     static_cast<void>(wait_for_metadata(context, is_usable, deadline));
   }
   return refused;
@@ -114,10 +125,12 @@ MetadataResponse::Topic describe_missing(const MetadataRequest::Topic& wanted, E
 
 /// An id takes precedence over a name, because Kafka's admin client sends an empty name together
 /// with the id.
-bool goes_by_name(const MetadataRequest::Topic& topic) { return topic.name && topic.topic_id.is_zero(); }
+bool goes_by_name(const MetadataRequest::Topic& topic) {
+  return topic.name && topic.topic_id.is_zero();
+}
 
-void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::Topic>& wanted, bool may_create,
-                     MetadataResponse& response) {
+void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::Topic>& wanted,
+                     bool may_create, MetadataResponse& response) {
   const ClusterImage& image = context.broker.image();
   std::set<std::string> missing;
   for (const MetadataRequest::Topic& topic : wanted) {
@@ -132,11 +145,12 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
   std::set<std::pair<std::string_view, Uuid>> responded;
   for (const MetadataRequest::Topic& topic : wanted) {
     maybe_yield();
-    const auto key =
-        goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid()) : std::pair(std::string_view(), topic.topic_id);
+    const auto key = goes_by_name(topic) ? std::pair(std::string_view(*topic.name), Uuid())
+                                         : std::pair(std::string_view(), topic.topic_id);
     if (!responded.insert(key).second) continue;
 
-    const TopicImage* found = goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
+    const TopicImage* found =
+        goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr && !(goes_by_name(topic) && missing.contains(*topic.name))) {
       response.topics.push_back(describe_topic(context, *found, offline));
     } else if (!goes_by_name(topic)) {
@@ -153,7 +167,8 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
 
 }  // namespace
 
-MetadataResponse handle(HandlerContext context, const MetadataRequest& request, protocol::Version version) {
+MetadataResponse handle(HandlerContext context, const MetadataRequest& request,
+                        protocol::Version version) {
   constexpr protocol::Version null_means_all_since = 1;
   constexpr protocol::Version client_decides_since = 4;
 
@@ -165,11 +180,12 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
     const OfflineLogs offline = offline_logs(broker);
     for (const Uuid& id : by_name(broker.image())) {
       maybe_yield();
-      if (const TopicImage* topic = broker.image().topic(id)) response.topics.push_back(describe_topic(context, *topic, offline));
+      if (const TopicImage* topic = broker.image().topic(id))
+        response.topics.push_back(describe_topic(context, *topic, offline));
     }
   } else {
-    const bool may_create =
-        broker.config().auto_create_topics_enable && (version < client_decides_since || request.allow_auto_topic_creation);
+    const bool may_create = broker.config().auto_create_topics_enable &&
+                            (version < client_decides_since || request.allow_auto_topic_creation);
     describe_wanted(context, *request.topics, may_create, response);
   }
 
@@ -181,10 +197,12 @@ MetadataResponse handle(HandlerContext context, const MetadataRequest& request, 
     response.brokers.push_back({id, endpoint.host, endpoint.port, record.rack});
   }
 
-  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = all_cluster_operations;
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = all_cluster_operations;
   if (request.include_topic_authorized_operations) {
     for (MetadataResponse::Topic& topic : response.topics) {
-      if (topic.error_code != ErrorCode::unknown_topic_id) topic.topic_authorized_operations = all_topic_operations;
+      if (topic.error_code != ErrorCode::unknown_topic_id)
+        topic.topic_authorized_operations = all_topic_operations;
     }
   }
 

@@ -5,19 +5,23 @@
 
 namespace faultline {
 
-protocol::OffsetForLeaderEpochResponse handle(HandlerContext context, const protocol::OffsetForLeaderEpochRequest& request) {
+protocol::OffsetForLeaderEpochResponse handle(
+    HandlerContext context, const protocol::OffsetForLeaderEpochRequest& request) {
   using Request = protocol::OffsetForLeaderEpochRequest;
   using Response = protocol::OffsetForLeaderEpochResponse;
-  const auto find = [&](const std::string& topic, const Request::Topic::Partition& wanted) -> Outcome<EpochEnd> {
-    const std::shared_ptr<Partition> partition = TRY(context.broker.replicas().partition(topic, wanted.partition));
+  const auto find = [&](const std::string& topic,
+                        const Request::Topic::Partition& wanted) -> Outcome<EpochEnd> {
+    const std::shared_ptr<Partition> partition =
+        TRY(context.broker.replicas().partition(topic, wanted.partition));
     TRY(partition->check_leader_epoch(wanted.current_leader_epoch));
     return partition->end_of_epoch(wanted.leader_epoch);
   };
-  return for_each_partition<Response>({context.env.clock, context.caller}, request, find,
-                                      [](Response::Topic::Partition& response, const EpochEnd& found) {
-                                        response.leader_epoch = found.epoch;
-                                        response.end_offset = found.end_offset;
-                                      });
+  return for_each_partition<Response>(
+      {context.env.clock, context.caller}, request, find,
+      [](Response::Topic::Partition& response, const EpochEnd& found) {
+        response.leader_epoch = found.epoch;
+        response.end_offset = found.end_offset;
+      });
 }
 
 }  // namespace faultline

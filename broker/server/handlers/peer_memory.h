@@ -12,18 +12,25 @@ namespace faultline {
 
 struct PeerPools {
   explicit PeerPools(const PoolSizes& sizes)
-      : requests(sizes.requests), appends(sizes.appends), responses(sizes.responses), records(sizes.records) {}
+      : requests(sizes.requests),
+        appends(sizes.appends),
+        responses(sizes.responses),
+        records(sizes.records) {}
 
   MemoryPool requests;  // The pool for the frame bytes received so far.
-  MemoryPool appends;  // The pool for decoded produce requests, which start before their turn, and for their responses.
+  /// The pool for decoded produce requests, which start before their turn, and for their responses.
+  MemoryPool appends;
   MemoryPool responses;  // The pool for all other decoded requests and their responses.
-  MemoryPool records;  // The pool for the records in fetch responses.
+  MemoryPool records;    // The pool for the records in fetch responses.
 };
 
 /// The memory that one connection holds.
 struct PeerMemory {
   explicit PeerMemory(PeerPools& pools)
-      : requests(pools.requests), appends(pools.appends), responses(pools.responses), records(pools.records) {}
+      : requests(pools.requests),
+        appends(pools.appends),
+        responses(pools.responses),
+        records(pools.records) {}
 
   void move_to(PeerPools& pools) {
     requests.move_to(pools.requests);
@@ -31,7 +38,10 @@ struct PeerMemory {
     responses.move_to(pools.responses);
     records.move_to(pools.records);
   }
-  bool contended() const { return requests.contended() || appends.contended() || responses.contended() || records.contended(); }
+  bool contended() const {
+    return requests.contended() || appends.contended() || responses.contended() ||
+           records.contended();
+  }
 
   MemoryAccount requests;
   MemoryAccount appends;

@@ -80,32 +80,39 @@ void name_topics(const metadata::ClusterImage& image, ProduceRequest& request) {
 /// Returns false for an unreadable batch, which the partition will refuse later.
 bool has_made_up_producer(HandlerContext context, const protocol::Records& records) {
   const Result<protocol::BatchView> batch = protocol::BatchView::parse(records.joined());
-  if (!batch || !batch->has_producer_id() || batch->producer_id() == context.caller.checked_producer_id) return false;
+  if (!batch || !batch->has_producer_id() ||
+      batch->producer_id() == context.caller.checked_producer_id)
+    return false;
   if (!is_given_out(context.broker.image().producer_ids(), batch->producer_id())) return true;
   context.caller.checked_producer_id = batch->producer_id();
   return false;
 }
 
-void count_append(Meters& meters, const Partition& partition, const AppendedBatch& appended, std::size_t sent_bytes) {
+void count_append(Meters& meters, const Partition& partition, const AppendedBatch& appended,
+                  std::size_t sent_bytes) {
   TopicMeters& topic = meters.topic(partition.topic_id());
   ++topic.produce_requests;
   if (appended.stored_bytes == 0) return;  // The batch was a duplicate.
   topic.bytes_in += sent_bytes;
-  topic.records_in += static_cast<std::uint64_t>(appended.ticket.append.end_offset - appended.base_offset);
+  topic.records_in +=
+      static_cast<std::uint64_t>(appended.ticket.append.end_offset - appended.base_offset);
 }
 
 /// `was_appended` means that count_append() has already counted the request.
 void count_failure(Broker& broker, std::string_view topic_name, bool was_appended) {
-  const metadata::TopicImage* known = broker.meters() == nullptr ? nullptr : broker.image().topic(topic_name);
+  const metadata::TopicImage* known =
+      broker.meters() == nullptr ? nullptr : broker.image().topic(topic_name);
   if (known == nullptr) return;
   TopicMeters& topic = broker.meters()->topic(known->id);
   ++topic.failed_produce_requests;
   if (!was_appended) ++topic.produce_requests;
 }
 
-ProducedPartition append_one(HandlerContext context, Started& started, const ProduceRequest& request, std::size_t topic_index,
-                             const ProduceRequest::Topic::Partition& wanted, std::size_t response_index,
-                             protocol::Version version, const ProduceTransaction& transaction, LongWork& work) {
+ProducedPartition append_one(HandlerContext context, Started& started,
+                             const ProduceRequest& request, std::size_t topic_index,
+                             const ProduceRequest::Topic::Partition& wanted,
+                             std::size_t response_index, protocol::Version version,
+                             const ProduceTransaction& transaction, LongWork& work) {
   ProducedPartition response;
   response.index = wanted.index;
   if (!known_acks(request.acks)) {
@@ -113,20 +120,23 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
     return response;
   }
   if (metadata::is_internal_topic(request.topic_data[topic_index].name)) {
-    refuse(response, ApiError(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
+    refuse(response,
+           ApiError(ErrorCode::invalid_topic_exception, "clients do not write to internal topics"));
     return response;
   }
 
   Outcome<std::shared_ptr<Partition>> found =
       version > protocol::last_produce_version_by_name
-          ? context.broker.replicas().partition(request.topic_data[topic_index].topic_id, wanted.index)
+          ? context.broker.replicas().partition(request.topic_data[topic_index].topic_id,
+                                                wanted.index)
           : context.broker.replicas().partition(request.topic_data[topic_index].name, wanted.index);
   if (!found) {
     refuse(response, found.error());
     return response;
   }
   if (has_made_up_producer(context, wanted.records)) {
-    refuse(response, ApiError(ErrorCode::unknown_producer_id, "this cluster has not given out that producer id"));
+    refuse(response, ApiError(ErrorCode::unknown_producer_id,
+                              "this cluster has not given out that producer id"));
     return response;
   }
   const std::shared_ptr<Partition> partition = std::move(*found);
@@ -136,8 +146,10 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   }
 
   const std::optional<BatchNumbers> numbers = numbers_of(wanted.records);
-  if (numbers && version > protocol::last_produce_version_by_name) name_refusals(context, *partition, *numbers);
-  const Outcome<AppendedBatch> appended = transaction.append(*partition, wanted.records, request.acks);
+  if (numbers && version > protocol::last_produce_version_by_name)
+    name_refusals(context, *partition, *numbers);
+  const Outcome<AppendedBatch> appended =
+      transaction.append(*partition, wanted.records, request.acks);
   response.log_start_offset = partition->log_start_offset();
   if (!appended) {
     refuse(response, appended.error());
@@ -149,7 +161,8 @@ ProducedPartition append_one(HandlerContext context, Started& started, const Pro
   response.log_append_time_ms = appended->log_append_time_ms;
   started.sent_bytes += wanted.records.size();
   started.stored_bytes += appended->stored_bytes;
-  if (Meters* meters = context.broker.meters()) count_append(*meters, *partition, *appended, wanted.records.size());
+  if (Meters* meters = context.broker.meters())
+    count_append(*meters, *partition, *appended, wanted.records.size());
   started.appended.push_back({partition, topic_index, response_index, appended->ticket, numbers});
   return response;
 }
@@ -160,7 +173,8 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
   for (ProduceResponse::Topic& topic : response.responses) {
     for (ProducedPartition& result : topic.partition_responses) {
       if (is_elsewhere(result.error_code))
-        hint_leader(image, find_partition(image, topic.name, result.index), result, response, context.caller.listener);
+        hint_leader(image, find_partition(image, topic.name, result.index), result, response,
+                    context.caller.listener);
     }
   }
 }
@@ -170,7 +184,8 @@ void hint_leaders(HandlerContext context, ProduceResponse& response) {
 void note_failed_append(HandlerContext context, const Appended& appended, ErrorCode code) {
   if (!appended.numbers || code == ErrorCode::request_timed_out) return;
   const TopicPartition& name = appended.partition->topic_partition();
-  note_refusal(context, name.topic, appended.partition->topic_id(), name.partition, *appended.numbers, code);
+  note_refusal(context, name.topic, appended.partition->topic_id(), name.partition,
+               *appended.numbers, code);
 }
 
 Result<ProduceResponse> finish(HandlerContext context, Started& started, std::int16_t acks) {
@@ -179,21 +194,26 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
     // faster than the disk writes. The wait always ends, because a log whose disk hangs is fenced
     // after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
-      const Result<> written = appended.partition->log().wait_written(appended.ticket.append, no_deadline);
+      const Result<> written =
+          appended.partition->log().wait_written(appended.ticket.append, no_deadline);
       if (!written) started.failure = ErrorCode::kafka_storage_error;
     }
     // As in Kafka, closing the connection is the only way to report an error to such a client.
     if (started.failure != ErrorCode::none)
-      return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " + std::string(to_string(started.failure)));
+      return Error(Errc::invalid_argument, "a Produce with acks=0 has failed with " +
+                                               std::string(to_string(started.failure)));
     return std::move(started.response);
   }
 
   for (const Appended& appended : started.appended) {
-    const Outcome<> committed = appended.partition->wait_committed(appended.ticket, acks, started.deadline);
+    const Outcome<> committed =
+        appended.partition->wait_committed(appended.ticket, acks, started.deadline);
     if (!committed) {
       count_failure(context.broker, appended.partition->topic_partition().topic, true);
       note_failed_append(context, appended, committed.error().code);
-      refuse(started.response.responses[appended.topic_index].partition_responses[appended.partition_index], committed.error());
+      refuse(started.response.responses[appended.topic_index]
+                 .partition_responses[appended.partition_index],
+             committed.error());
     }
   }
 
@@ -203,11 +223,15 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
 
 }  // namespace
 
-FinishProduce start_produce(HandlerContext context, ProduceRequest& request, protocol::Version version, MemoryCharge memory) {
-  auto started = std::make_shared<Started>();  // The pointer is shared only because std::function must be copyable.
-  if (version > protocol::last_produce_version_by_name) name_topics(context.broker.image(), request);
+FinishProduce start_produce(HandlerContext context, ProduceRequest& request,
+                            protocol::Version version, MemoryCharge memory) {
+  // The pointer is shared only because std::function must be copyable.
+  auto started = std::make_shared<Started>();
+  if (version > protocol::last_produce_version_by_name)
+    name_topics(context.broker.image(), request);
   started->memory = std::move(memory);
-  started->deadline = after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
+  started->deadline =
+      after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
 
   std::vector<ProduceResponse::Topic> unwritable = take_unwritable(context, request);
   const ProduceTransaction transaction(context.broker, request, version);
@@ -217,9 +241,11 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
     topic.name = request.topic_data[t].name;
     topic.topic_id = request.topic_data[t].topic_id;
     for (const auto& wanted : request.topic_data[t].partition_data) {
-      topic.partition_responses.push_back(
-          append_one(context, *started, request, t, wanted, topic.partition_responses.size(), version, transaction, work));
-      if (const ErrorCode code = topic.partition_responses.back().error_code; code != ErrorCode::none) {
+      topic.partition_responses.push_back(append_one(context, *started, request, t, wanted,
+                                                     topic.partition_responses.size(), version,
+                                                     transaction, work));
+      if (const ErrorCode code = topic.partition_responses.back().error_code;
+          code != ErrorCode::none) {
         started->failure = code;
         count_failure(context.broker, topic.name, false);
         if (const std::optional<BatchNumbers> numbers = numbers_of(wanted.records))
@@ -231,8 +257,10 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request, pro
   }
 
   for (ProduceResponse::Topic& topic : unwritable) {
-    if (!topic.partition_responses.empty()) started->failure = topic.partition_responses.front().error_code;
-    for (std::size_t i = 0; i < topic.partition_responses.size(); ++i) count_failure(context.broker, topic.name, false);
+    if (!topic.partition_responses.empty())
+      started->failure = topic.partition_responses.front().error_code;
+    for (std::size_t i = 0; i < topic.partition_responses.size(); ++i)
+      count_failure(context.broker, topic.name, false);
     started->response.responses.push_back(std::move(topic));
   }
 

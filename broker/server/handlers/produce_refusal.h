@@ -20,9 +20,10 @@ struct BatchNumbers {
 /// Returns: nothing if the batch has no sequence numbers, or cannot be read.
 std::optional<BatchNumbers> numbers_of(const protocol::Records& records);
 
-/// Notes the batch if its client will send it again after `code`. `topic_name` is empty if `topic_id` is not known here.
-void note_refusal(HandlerContext context, const std::string& topic_name, const Uuid& topic_id, std::int32_t partition,
-                  const BatchNumbers& batch, ErrorCode code);
+/// Notes the batch if its client will send it again after `code`. `topic_name` is empty if
+/// `topic_id` is not known here.
+void note_refusal(HandlerContext context, const std::string& topic_name, const Uuid& topic_id,
+                  std::int32_t partition, const BatchNumbers& batch, ErrorCode code);
 
 /// Call this for a request that names its topics by id. Earlier batches may have been refused
 /// before this broker knew the id.

@@ -25,17 +25,20 @@ ApiError as_produce_error(const ApiError& rejection, protocol::Version version) 
       return ApiError(version >= abortable_since ? rejection.code : ErrorCode::invalid_txn_state,
                       "the partition is not in an ongoing transaction");
     case ErrorCode::concurrent_transactions:
-      return ApiError(version >= produce_adds_partitions_since ? rejection.code : ErrorCode::not_enough_replicas,
+      return ApiError(version >= produce_adds_partitions_since ? rejection.code
+                                                               : ErrorCode::not_enough_replicas,
                       "the producer's last transaction is still being ended");
     case ErrorCode::coordinator_load_in_progress:
-      return ApiError(ErrorCode::not_enough_replicas, "the transaction coordinator is not available");
+      return ApiError(ErrorCode::not_enough_replicas,
+                      "the transaction coordinator is not available");
     default: return rejection;
   }
 }
 
 }  // namespace
 
-ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version)
+ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request,
+                                       protocol::Version version)
     : version_(version), has_id_(request.transactional_id.has_value()) {
   if (!has_id_) return;
 
@@ -48,7 +51,8 @@ ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRe
     for (const auto& wanted : topic.partition_data) {
       maybe_yield();
       const std::optional<protocol::BatchView> batch = transactional_batch(wanted.records);
-      const Outcome<std::shared_ptr<Partition>> found = broker.replicas().partition(topic.name, wanted.index);
+      const Outcome<std::shared_ptr<Partition>> found =
+          broker.replicas().partition(topic.name, wanted.index);
       if (!batch || !found || !guards_.try_emplace((*found)->id()).second) continue;
       claim.producer_id = batch->producer_id();
       claim.producer_epoch = batch->producer_epoch();
@@ -56,25 +60,33 @@ ProduceTransaction::ProduceTransaction(Broker& broker, const protocol::ProduceRe
     }
   }
 
-  std::vector<Outcome<TransactionGuard>> guards = broker.transactions().add_partitions_manager().add_or_verify(claim, partitions);
-  for (std::size_t i = 0; i < partitions.size(); ++i) guards_[partitions[i]->id()] = std::move(guards[i]);
+  std::vector<Outcome<TransactionGuard>> guards =
+      broker.transactions().add_partitions_manager().add_or_verify(claim, partitions);
+  for (std::size_t i = 0; i < partitions.size(); ++i)
+    guards_[partitions[i]->id()] = std::move(guards[i]);
 }
 
-Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partition, const protocol::BatchView& batch) const {
+Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partition,
+                                                        const protocol::BatchView& batch) const {
   const auto found = guards_.find(partition.id());
-  if (found == guards_.end()) return ApiError(ErrorCode::not_leader_or_follower);  // A partition has no guard if it moved to this broker after the guards were taken.
+  // A partition has no guard if it moved to this broker after the guards were taken.
+  if (found == guards_.end()) return ApiError(ErrorCode::not_leader_or_follower);
   const Outcome<TransactionGuard>& guard = found->second;
   if (!guard) return as_produce_error(guard.error(), version_);
-  if (guard->producer_id == batch.producer_id() && guard->producer_epoch == batch.producer_epoch()) return guard;
-  return ApiError(ErrorCode::invalid_record, "the transactional batches of a request differ in producer id or epoch");
+  if (guard->producer_id == batch.producer_id() && guard->producer_epoch == batch.producer_epoch())
+    return guard;
+  return ApiError(ErrorCode::invalid_record,
+                  "the transactional batches of a request differ in producer id or epoch");
 }
 
-Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition, const protocol::Records& records,
+Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition,
+                                                  const protocol::Records& records,
                                                   std::int16_t acks) const {
   const std::optional<protocol::BatchView> batch = transactional_batch(records);
   if (!batch) return partition.append(records, acks, version_);
   if (!has_id_)
-    return ApiError(ErrorCode::transactional_id_authorization_failed, "a transactional batch without a transactional id");
+    return ApiError(ErrorCode::transactional_id_authorization_failed,
+                    "a transactional batch without a transactional id");
   const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
   return guard ? partition.append(records, acks, version_, &*guard) : guard.error();
 }

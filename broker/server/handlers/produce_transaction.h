@@ -11,14 +11,18 @@ namespace faultline {
 
 class ProduceTransaction {
  public:
-  /// Suspends if the request opens its transaction in a partition. Requires: its topics have their names.
-  ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request, protocol::Version version);
+  /// Suspends if the request opens its transaction in a partition. Requires: its topics have their
+  /// names.
+  ProduceTransaction(Broker& broker, const protocol::ProduceRequest& request,
+                     protocol::Version version);
 
   /// Calls Partition::append() for any batch of the request.
-  Outcome<AppendedBatch> append(Partition& partition, const protocol::Records& records, std::int16_t acks) const;
+  Outcome<AppendedBatch> append(Partition& partition, const protocol::Records& records,
+                                std::int16_t acks) const;
 
  private:
-  Outcome<TransactionGuard> guard_for(const Partition& partition, const protocol::BatchView& batch) const;
+  Outcome<TransactionGuard> guard_for(const Partition& partition,
+                                      const protocol::BatchView& batch) const;
 
   const protocol::Version version_;
   const bool has_id_;

@@ -5,10 +5,12 @@
 
 namespace faultline {
 
-protocol::UpdateFeaturesResponse handle(HandlerContext context, const protocol::UpdateFeaturesRequest& request,
+protocol::UpdateFeaturesResponse handle(HandlerContext context,
+                                        const protocol::UpdateFeaturesRequest& request,
                                         protocol::Version version) {
   constexpr protocol::Version upgrade_type_since = 1;  // Earlier versions use allow_downgrade.
-  constexpr protocol::Version no_feature_results_since = 2;  // Earlier versions return a result for each feature.
+  // Earlier versions return a result for each feature.
+  constexpr protocol::Version no_feature_results_since = 2;
   protocol::UpdateFeaturesRequest current = request;
   for (auto& update : current.feature_updates) {
     if (version < upgrade_type_since && update.allow_downgrade) {

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/convert/kafka_events.h"
 #include "checkers/formats/convert/to_log.h"
+#include "checkers/formats/history_jsonl.h"
 
 namespace faultline::formats {
 
@@ -38,7 +38,8 @@ Result<LeftOut> copy(EventReader& reader, EventWriter& writer) {
   return writer.left_out();
 }
 
-Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& options, const TextSink& sink) {
+Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& options,
+                            const TextSink& sink) {
   const checkers::LogHistory history = TRY(read_log(reader));
   if (to == Format::jsonl) {
     write_history(history, sink);
@@ -61,7 +62,8 @@ class KeptEvents final : public EventReader {
       event.f = "txn";
       events_.push_back(event);
       for (const Value& mop : event.value.items()) {
-        if (mop.items()[0].text() == "w" && is_zero(mop)) zero_written_.insert(mop.items()[1].integer());
+        if (mop.items()[0].text() == "w" && is_zero(mop))
+          zero_written_.insert(mop.items()[1].integer());
       }
     }
     return {};
@@ -73,7 +75,8 @@ class KeptEvents final : public EventReader {
     mops_.clear();
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
-      const bool nothing = is_zero(mop) && parts[0].text() == "r" && !zero_written_.contains(parts[1].integer());
+      const bool nothing =
+          is_zero(mop) && parts[0].text() == "r" && !zero_written_.contains(parts[1].integer());
       const Value read[] = {parts[0], parts[1], Value()};
       mops_.push_back(nothing ? Value::items(arena_.copy(std::span<const Value>(read))) : mop);
     }
@@ -97,9 +100,11 @@ class KeptEvents final : public EventReader {
 
 }  // namespace
 
-Result<LeftOut> convert(EventReader& reader, Format from, Format to, const WriteOptions& options, const TextSink& sink) {
+Result<LeftOut> convert(EventReader& reader, Format from, Format to, const WriteOptions& options,
+                        const TextSink& sink) {
   const bool log = options.workload.kind == WorkloadKind::log;
-  if (log && (from == Format::jsonl || to == Format::jsonl)) return convert_log(reader, to, options, sink);
+  if (log && (from == Format::jsonl || to == Format::jsonl))
+    return convert_log(reader, to, options, sink);
   const std::unique_ptr<EventWriter> writer = TRY(make_writer(to, options, sink));
   if (reader.has_realtime() || to == Format::sessions) return copy(reader, *writer);
   KeptEvents kept;

@@ -26,7 +26,8 @@ constexpr std::array pairs{Pair{"start-partition", "stop-partition"},
                            Pair{"isolate", "heal"}};
 
 bool ends(std::string_view ending, std::string_view beginning) {
-  return std::ranges::any_of(pairs, [&](const Pair& pair) { return pair.begins == beginning && pair.ends == ending; });
+  return std::ranges::any_of(
+      pairs, [&](const Pair& pair) { return pair.begins == beginning && pair.ends == ending; });
 }
 bool is_lasting(std::string_view name) {
   return std::ranges::any_of(pairs, [&](const Pair& pair) { return pair.begins == name; });
@@ -55,12 +56,15 @@ bool FaultCollector::note_end(std::string_view name, Time now) {
   }
   if (!any) return false;
   for (Active& active : active_) {
-    if (active.stage != (over ? Stage::ending : Stage::lasting) || !ends(name, fault(active).name)) continue;
+    if (active.stage != (over ? Stage::ending : Stage::lasting) || !ends(name, fault(active).name))
+      continue;
     active.stage = Stage::ending;
     fault(active).end = now;
   }
   if (over)
-    std::erase_if(active_, [&](const Active& active) { return active.stage == Stage::ending && ends(name, fault(active).name); });
+    std::erase_if(active_, [&](const Active& active) {
+      return active.stage == Stage::ending && ends(name, fault(active).name);
+    });
   return true;
 }
 
@@ -80,7 +84,8 @@ bool FaultCollector::note_second_event(std::string_view name, Time now) {
 void FaultCollector::begin(const Event& event, Time now) {
   if (active_.size() == max_active) active_.erase(active_.begin());
   active_.push_back({faults_.size(), is_lasting(event.f) ? Stage::lasting : Stage::begun, true});
-  push({std::string(event.f), event.value.is_nil() ? std::string() : to_edn(event.value), now, now});
+  push(
+      {std::string(event.f), event.value.is_nil() ? std::string() : to_edn(event.value), now, now});
 }
 
 void FaultCollector::push(checkers::FaultInterval fault) {

@@ -56,7 +56,8 @@ Result<InitialValues> InitialValues::parse(std::string_view text) {
   Arena arena;
   const std::optional<Value> statement = statement_of(text, arena);
   if (!statement && text.find_first_of("{[(\"=") != std::string_view::npos)
-    return Error(Errc::invalid_argument, "expected one value for all keys, such as 0, or one for each, such as x=0,y=1");
+    return Error(Errc::invalid_argument,
+                 "expected one value for all keys, such as 0, or one for each, such as x=0,y=1");
   InitialValues initial;
   initial.add(Value(), statement.value_or(Value::text(text)));
   initial.given_ = true;
@@ -69,7 +70,8 @@ void InitialValues::add(const Value& key, const Value& statement) {
   if (!key.is_nil()) {
     by_key_[plain_text(key)] = kept;
   } else if (kept.is_map()) {
-    for (std::size_t i = 0; i + 1 < kept.items().size(); i += 2) by_key_[plain_text(kept.items()[i])] = kept.items()[i + 1];
+    for (std::size_t i = 0; i + 1 < kept.items().size(); i += 2)
+      by_key_[plain_text(kept.items()[i])] = kept.items()[i + 1];
   } else {
     of_all_ = kept;
   }
@@ -84,8 +86,10 @@ Result<bool> InitialValues::read(const Event& event, const EventReader& reader) 
     section_ = Section::operations;
     return false;
   }
-  if (section_ == Section::operations || event.type == EventType::fail || event.type == EventType::info)
-    return reader.error("an :init states initial values, so it must succeed before any other operation begins");
+  if (section_ == Section::operations || event.type == EventType::fail ||
+      event.type == EventType::info)
+    return reader.error(
+        "an :init states initial values, so it must succeed before any other operation begins");
   const Target target = target_of(event, false);
   add(target.key, target.value);
   return true;
@@ -103,12 +107,14 @@ bool InitialValues::misses(std::span<const std::string> keys) const {
 
 std::string InitialValues::text() const {
   std::string text = of_all_.is_nil() ? "" : to_edn(of_all_);
-  for (const auto& [key, content] : by_key_) text += (text.empty() ? "" : ", ") + key + "=" + to_edn(content);
+  for (const auto& [key, content] : by_key_)
+    text += (text.empty() ? "" : ", ") + key + "=" + to_edn(content);
   return given_ ? text : text + " (detected from the file)";
 }
 
 bool states_initial_values(const Event& event) {
-  return event.f == "init" && !(event.value.is_sequence() && std::ranges::all_of(event.value.items(), &Value::is_sequence));
+  return event.f == "init" && !(event.value.is_sequence() &&
+                                std::ranges::all_of(event.value.items(), &Value::is_sequence));
 }
 
 Value initial_values_in_comments(std::string_view text, Arena& arena) {

@@ -1,8 +1,9 @@
 // InitialValues: the values that registers and keys hold before the first write, if they do not
 // start empty.
 //
-// A statement is one value for all keys, or a map from keys to values. The user may give one, which overrules the file. A file
-// states it in the header of our own format, in a comment before its first event, or by operations :init before all others.
+// A statement is one value for all keys, or a map from keys to values. The user may give one, which
+// overrules the file. A file states it in the header of our own format, in a comment before its
+// first event, or by operations :init before all others.
 #pragma once
 
 #include <cstdint>

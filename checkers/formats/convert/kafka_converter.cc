@@ -31,7 +31,8 @@ class KafkaConverter final : public LogConverter {
   Result<> add(const Event& event, const EventReader& reader) override {
     reader_ = &reader;
     TRY(builder_.make_room(reader));
-    now_ = std::max(now_, Time(Duration(event.time.value_or(std::max<std::int64_t>(0, now_.time_since_epoch().count())))));
+    now_ = std::max(now_, Time(Duration(event.time.value_or(
+                              std::max<std::int64_t>(0, now_.time_since_epoch().count())))));
     if (!event.client) {
       faults_.add(event, now_);
       return {};
@@ -44,7 +45,8 @@ class KafkaConverter final : public LogConverter {
   }
 
   LogHistory take() && override {
-    for (checkers::FaultInterval& fault : std::move(faults_).take(now_)) builder_.recorder().add_fault(std::move(fault));
+    for (checkers::FaultInterval& fault : std::move(faults_).take(now_))
+      builder_.recorder().add_fault(std::move(fault));
     LogHistory history = std::move(builder_.recorder()).take();
     history.names.texts = values_.texts();
     mark_final_reads(history);
@@ -56,7 +58,8 @@ class KafkaConverter final : public LogConverter {
   // A process that goes on after a :crash has a new consumer, to which nothing is assigned.
   void start_afresh(std::int32_t process) {
     checkers::HistoryRecorder& recorder = builder_.recorder();
-    recorder.complete(recorder.invoke_positioning(OperationKind::assign, process, now_, {}), now_, Outcome::ok);
+    recorder.complete(recorder.invoke_positioning(OperationKind::assign, process, now_, {}), now_,
+                      Outcome::ok);
   }
 
   Result<> invoke(const Event& event) {
@@ -70,22 +73,25 @@ class KafkaConverter final : public LogConverter {
     checkers::HistoryRecorder& recorder = builder_.recorder();
     if (event.f == "assign" || event.f == "subscribe") {
       TRY(read_partitions(event));
-      const OperationKind kind = event.f == "assign" ? OperationKind::assign : OperationKind::subscribe;
+      const OperationKind kind =
+          event.f == "assign" ? OperationKind::assign : OperationKind::subscribe;
       return recorder.invoke_positioning(kind, process, now_, records_);
     }
     const OperationKind kind = TRY(read_sends(event));
     asks_to_poll_.resize(builder_.next() + 1);
     asks_to_poll_.back() = has_poll(event);
     if (kind == OperationKind::send) return recorder.invoke_send(process, now_, records_);
-    const OperationId id =
-        kind == OperationKind::poll ? recorder.invoke_poll(process, now_) : recorder.invoke_txn(process, now_, records_);
+    const OperationId id = kind == OperationKind::poll
+                               ? recorder.invoke_poll(process, now_)
+                               : recorder.invoke_txn(process, now_, records_);
     if (event.fields.find("read-committed?").is_true()) recorder.set_read_committed(id);
     return id;
   }
 
   static bool has_poll(const Event& event) {
-    return std::ranges::any_of(event.value.items(),
-                               [](const Value& mop) { return !mop.items().empty() && mop.items()[0].text() == "poll"; });
+    return std::ranges::any_of(event.value.items(), [](const Value& mop) {
+      return !mop.items().empty() && mop.items()[0].text() == "poll";
+    });
   }
 
   // Checks that an ok completion repeats its invocation. read_offsets() compares the sends
@@ -94,12 +100,15 @@ class KafkaConverter final : public LogConverter {
     const LogOperation& operation = builder_.operation(id);
     if (has_values(operation.kind)) {
       if (event.value.is_sequence() && has_poll(event) == asks_to_poll_[id.value()]) return {};
-      return reader_->error(event.value, "the completion must repeat the sends and polls of the invocation");
+      return reader_->error(event.value,
+                            "the completion must repeat the sends and polls of the invocation");
     }
     if (!event.value.is_sequence()) return {};
     TRY(read_partitions(event));
     const std::span<const LogRecord> asked = builder_.history().records_of(operation);
-    if (std::ranges::is_permutation(records_, asked, {}, &LogRecord::partition, &LogRecord::partition)) return {};
+    if (std::ranges::is_permutation(records_, asked, {}, &LogRecord::partition,
+                                    &LogRecord::partition))
+      return {};
     return reader_->error(event.value, "the completion must repeat the keys of the invocation");
   }
 
@@ -108,7 +117,8 @@ class KafkaConverter final : public LogConverter {
     if (!event.value.is_sequence() && !event.value.is_nil())
       return reader_->error(event.value, "the value of :assign and :subscribe is a vector of keys");
     const std::int64_t offset = event.fields.find("seek-to-beginning?").is_true() ? 0 : no_offset;
-    for (const Value& key : event.value.items()) records_.push_back({builder_.partition(plain_text(key)), offset, 0});
+    for (const Value& key : event.value.items())
+      records_.push_back({builder_.partition(plain_text(key)), offset, 0});
     return {};
   }
 
@@ -117,11 +127,12 @@ class KafkaConverter final : public LogConverter {
     records_.clear();
     if (event.f != "send" && event.f != "poll" && event.f != "txn") {
       return reader_->error(
-          fmt::format("the operations of a log are :send, :poll, :txn, :assign, :subscribe and :crash, not :{}; for other "
-                      "histories give --model",
+          fmt::format("the operations of a log are :send, :poll, :txn, :assign, :subscribe and "
+                      ":crash, not :{}; for other histories give --model",
                       event.f));
     }
-    if (!event.value.is_sequence()) return reader_->error(event.value, "expected a vector of [:send key value] and [:poll]");
+    if (!event.value.is_sequence())
+      return reader_->error(event.value, "expected a vector of [:send key value] and [:poll]");
 
     bool polls = false;
     for (const Value& mop : event.value.items()) {
@@ -135,7 +146,8 @@ class KafkaConverter final : public LogConverter {
         const bool with_offset = value.is_sequence() && value.items().size() == 2;
         const Value& offset = with_offset ? value.items()[0] : value;
         const bool known = with_offset && offset.is_integer() && offset.integer() >= 0;
-        records_.push_back({builder_.partition(plain_text(parts[1])), known ? offset.integer() : no_offset,
+        records_.push_back({builder_.partition(plain_text(parts[1])),
+                            known ? offset.integer() : no_offset,
                             values_.number(with_offset ? value.items()[1] : value)});
       } else {
         return reader_->error(mop, "expected [:send key value] or [:poll]");
@@ -148,7 +160,9 @@ class KafkaConverter final : public LogConverter {
 
   Result<> complete(const Event& event) {
     const std::optional<std::uint32_t> open = TRY(builder_.pairing().close(event, *reader_));
-    const OperationId id = open ? OperationId(*open) : TRY(begin(event, builder_.pairing().process_of(event, builder_.next())));
+    const OperationId id =
+        open ? OperationId(*open)
+             : TRY(begin(event, builder_.pairing().process_of(event, builder_.next())));
     const OperationKind kind = builder_.operation(id).kind;
     const std::string problem = event.error.is_nil() ? std::string() : plain_text(event.error);
     const Outcome outcome = outcome_of(event.type);
@@ -168,19 +182,24 @@ class KafkaConverter final : public LogConverter {
     if (kind != OperationKind::send) TRY(read_polls(event, id));
     if (kind == OperationKind::send) recorder.complete_send(id, now_, outcome, offsets_, problem);
     if (kind == OperationKind::poll) recorder.complete_poll(id, now_, outcome, polled_, problem);
-    if (kind == OperationKind::txn) recorder.complete_txn(id, now_, outcome, offsets_, polled_, problem);
+    if (kind == OperationKind::txn)
+      recorder.complete_txn(id, now_, outcome, offsets_, polled_, problem);
     return {};
   }
 
-  // A completion that is not ok may carry the invocation's value, an error, or nothing: then no offset is known.
+  // A completion that is not ok may carry the invocation's value, an error, or nothing: then no
+  // offset is known.
   Result<> read_offsets(const Event& event, const LogOperation& operation) {
     offsets_.clear();
     if (!event.value.is_sequence()) return {};
     TRY(read_sends(event));
     const std::span<const LogRecord> sent = builder_.history().sent_by(operation);
-    const auto same = [](const LogRecord& a, const LogRecord& b) { return a.partition == b.partition && a.value == b.value; };
+    const auto same = [](const LogRecord& a, const LogRecord& b) {
+      return a.partition == b.partition && a.value == b.value;
+    };
     if (!std::ranges::equal(records_, sent, same)) {
-      return reader_->error(event.value, "the completion must repeat what the invocation sends, in its order");
+      return reader_->error(event.value,
+                            "the completion must repeat what the invocation sends, in its order");
     }
     for (const LogRecord& record : records_) offsets_.push_back(record.offset);
     return {};
@@ -191,9 +210,11 @@ class KafkaConverter final : public LogConverter {
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
       if (parts.size() < 2 || parts[0].text() != "poll" || parts[1].is_nil()) continue;
-      if (!parts[1].is_map()) return reader_->error(parts[1], "expected [:poll {key [[offset value] ...]}]");
+      if (!parts[1].is_map())
+        return reader_->error(parts[1], "expected [:poll {key [[offset value] ...]}]");
       const std::span<const Value> entries = parts[1].items();
-      for (std::size_t i = 0; i < entries.size(); i += 2) TRY(read_messages(entries[i], entries[i + 1], id));
+      for (std::size_t i = 0; i < entries.size(); i += 2)
+        TRY(read_messages(entries[i], entries[i + 1], id));
     }
     return {};
   }
@@ -217,7 +238,8 @@ class KafkaConverter final : public LogConverter {
     for (LogOperation& operation : history.operations) {
       if (operation.kind == OperationKind::subscribe) members.insert(operation.process);
       if (operation.kind == OperationKind::assign) members.erase(operation.process);
-      const bool polls = operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
+      const bool polls =
+          operation.kind == OperationKind::poll || operation.kind == OperationKind::txn;
       if (polls && members.contains(operation.process)) operation.rebalanced = true;
     }
   }
@@ -225,7 +247,8 @@ class KafkaConverter final : public LogConverter {
   static void mark_final_reads(LogHistory& history) {
     const std::uint32_t sent = last_event_of_sends(history);
     for (LogOperation& operation : history.operations) {
-      if (operation.kind == OperationKind::poll && operation.invoke_index > sent) operation.final_read = true;
+      if (operation.kind == OperationKind::poll && operation.invoke_index > sent)
+        operation.final_read = true;
     }
   }
 
@@ -248,7 +271,8 @@ std::uint32_t last_event_of_sends(const LogHistory& history) {
   std::uint32_t sent = 0;
   for (const LogOperation& operation : history.operations) {
     if (!history.sent_by(operation).empty())
-      sent = std::max(sent, operation.completion_index == no_event ? operation.invoke_index : operation.completion_index);
+      sent = std::max(sent, operation.completion_index == no_event ? operation.invoke_index
+                                                                   : operation.completion_index);
   }
   return sent;
 }
@@ -258,7 +282,8 @@ std::unique_ptr<LogConverter> make_kafka_converter() { return std::make_unique<K
 Result<LogHistory> read_log(EventReader& reader) {
   Event event;
   bool more = TRY(reader.next(event));
-  const std::unique_ptr<LogConverter> converter = reader.header().is_nil() ? make_kafka_converter() : make_log_converter();
+  const std::unique_ptr<LogConverter> converter =
+      reader.header().is_nil() ? make_kafka_converter() : make_log_converter();
   while (more) {
     TRY(converter->add(event, reader));
     more = TRY(reader.next(event));

@@ -48,7 +48,10 @@ EventType completion_type_of(checkers::Outcome outcome) {
 }  // namespace
 
 KafkaEvents::KafkaEvents(const LogHistory& history, bool lossy)
-    : history_(history), lossy_(lossy), events_(events_in_order(history)), last_send_(last_event_of_sends(history)) {
+    : history_(history),
+      lossy_(lossy),
+      events_(events_in_order(history)),
+      last_send_(last_event_of_sends(history)) {
   numbered_ = has_overlaps(history, events_);
   faults_.resize(history.faults.size());
   std::iota(faults_.begin(), faults_.end(), std::size_t{0});
@@ -65,7 +68,8 @@ Error KafkaEvents::error(const Value& /*where*/, std::string_view message) const
 
 Result<> KafkaEvents::lose(std::string_view what) {
   if (!lossy_) {
-    return EventReader::error(fmt::format("only Faultline's own format can express {}; --lossy leaves this out", what));
+    return EventReader::error(
+        fmt::format("only Faultline's own format can express {}; --lossy leaves this out", what));
   }
   ++left_out_[std::string(what)];
   return {};
@@ -104,16 +108,17 @@ bool KafkaEvents::next_fault(Event& event) {
   event.client = false;
   event.time = nanoseconds(fault.begin);
   event.f = fault.name;
-  event.value = sequence(
-      {Value::keyword("target"), Value::text(fault.target), Value::keyword("end"), Value::integer(nanoseconds(fault.end))},
-      Kind::map);
+  event.value = sequence({Value::keyword("target"), Value::text(fault.target),
+                          Value::keyword("end"), Value::integer(nanoseconds(fault.end))},
+                         Kind::map);
   return true;
 }
 
 Result<> KafkaEvents::check(const LogOperation& operation) {
   if (operation.end_offset != no_offset) TRY(lose("exact ends of polls"));
   if (operation.acks != checkers::Acks::all) TRY(lose("acknowledgements under acks=1 and acks=0"));
-  if (operation.kind == OperationKind::poll && operation.final_read != (operation.invoke_index > last_send_))
+  if (operation.kind == OperationKind::poll &&
+      operation.final_read != (operation.invoke_index > last_send_))
     TRY(lose("final polls other than those after all sends"));
   const checkers::OperationDetails& details = history_.details_of(operation);
   if (details.group != 0 || details.generation >= 0) TRY(lose("groups and their generations"));
@@ -124,11 +129,13 @@ Result<> KafkaEvents::check(const LogOperation& operation) {
 Result<> KafkaEvents::check_records(const LogOperation& operation) {
   const std::span<const LogRecord> records = history_.records_of(operation);
   for (std::uint32_t i = 0; i < records.size(); ++i) {
-    if (history_.attributes_of(operation.first_record + i) != checkers::RecordAttributes{}) TRY(lose("attributes of records"));
+    if (history_.attributes_of(operation.first_record + i) != checkers::RecordAttributes{})
+      TRY(lose("attributes of records"));
   }
   if (has_values(operation.kind) || records.empty()) return {};
   const std::int64_t offset = records.front().offset;
-  const bool alike = std::ranges::all_of(records, [&](const LogRecord& record) { return record.offset == offset; });
+  const bool alike = std::ranges::all_of(
+      records, [&](const LogRecord& record) { return record.offset == offset; });
   if (!alike || (offset != no_offset && offset != 0)) TRY(lose("offsets to resume from"));
   return {};
 }
@@ -137,7 +144,8 @@ Value KafkaEvents::partition(checkers::PartitionIndex id) const {
   const std::string_view name = history_.partition_name(id);
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  const bool whole = error == std::errc{} && end == name.data() + name.size() && std::to_string(number) == name;
+  const bool whole =
+      error == std::errc{} && end == name.data() + name.size() && std::to_string(number) == name;
   return whole ? Value::integer(number) : Value::text(name);
 }
 
@@ -167,7 +175,8 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
     if (operation.kind == OperationKind::subscribe) members_.insert(operation.process);
     const std::span<const LogRecord> records = history_.records_of(operation);
     for (const LogRecord& record : records) items.push_back(partition(record.partition));
-    if (!records.empty() && std::ranges::all_of(records, [](const LogRecord& record) { return record.offset == 0; })) {
+    if (!records.empty() &&
+        std::ranges::all_of(records, [](const LogRecord& record) { return record.offset == 0; })) {
       fields.push_back(Value::keyword("seek-to-beginning?"));
       fields.push_back(Value::boolean(true));
     }
@@ -179,11 +188,14 @@ void KafkaEvents::write(const LogOperation& operation, bool completion, Event& e
 
 // A member needs a :rebalance-log even if it is empty, because a reader that finds no such log
 // assumes a rebalance in every poll.
-void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool completion, std::vector<Value>& fields) {
+void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool completion,
+                                      std::vector<Value>& fields) {
   if (!completion) {
-    if (operation.read_committed) fields.insert(fields.end(), {Value::keyword("read-committed?"), Value::boolean(true)});
+    if (operation.read_committed)
+      fields.insert(fields.end(), {Value::keyword("read-committed?"), Value::boolean(true)});
   } else if (operation.rebalanced) {
-    fields.insert(fields.end(), {Value::keyword("rebalance-log"), sequence({Value::keyword("rebalanced")})});
+    fields.insert(fields.end(),
+                  {Value::keyword("rebalance-log"), sequence({Value::keyword("rebalanced")})});
   } else if (members_.contains(operation.process)) {
     fields.insert(fields.end(), {Value::keyword("rebalance-log"), sequence({})});
   }
@@ -193,7 +205,8 @@ void KafkaEvents::add_consumer_fields(const LogOperation& operation, bool comple
 void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::vector<Value>& mops) {
   for (const LogRecord& record : history_.sent_by(operation)) {
     Value value = Value::integer(record.value);
-    if (offsets && record.offset != no_offset) value = sequence({Value::integer(record.offset), value});
+    if (offsets && record.offset != no_offset)
+      value = sequence({Value::integer(record.offset), value});
     mops.push_back(sequence({Value::keyword("send"), partition(record.partition), value}));
   }
 }
@@ -201,17 +214,20 @@ void KafkaEvents::add_sends(const LogOperation& operation, bool offsets, std::ve
 // Adds [:poll] for an invocation, or [:poll {k [[offset v] ...]}] for a completion. If a partition
 // appears again after a different partition, a new poll begins, so that the records keep their
 // order.
-void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std::vector<Value>& mops) {
+void KafkaEvents::add_polls(const LogOperation& operation, bool completion,
+                            std::vector<Value>& mops) {
   if (operation.kind == OperationKind::send) return;
   const std::span<const LogRecord> records = history_.polled_by(operation);
-  const std::vector<checkers::PartitionIndex>& found_empty = history_.details_of(operation).found_empty;
+  const std::vector<checkers::PartitionIndex>& found_empty =
+      history_.details_of(operation).found_empty;
   if (records.empty() && found_empty.empty() && operation.kind == OperationKind::txn) return;
 
   std::vector<Value> map;
   std::vector<checkers::PartitionIndex> in_map;
   const auto close = [&] {
     const Value polled = Value::items(arena_.copy(map), Kind::map);
-    mops.push_back(completion ? sequence({Value::keyword("poll"), polled}) : sequence({Value::keyword("poll")}));
+    mops.push_back(completion ? sequence({Value::keyword("poll"), polled})
+                              : sequence({Value::keyword("poll")}));
     map.clear();
     in_map.clear();
   };
@@ -221,7 +237,8 @@ void KafkaEvents::add_polls(const LogOperation& operation, bool completion, std:
     if (std::ranges::find(in_map, id) != in_map.end()) close();
     std::vector<Value> messages;
     for (; begin < records.size() && records[begin].partition == id; ++begin)
-      messages.push_back(sequence({Value::integer(records[begin].offset), Value::integer(records[begin].value)}));
+      messages.push_back(
+          sequence({Value::integer(records[begin].offset), Value::integer(records[begin].value)}));
     map.push_back(partition(id));
     map.push_back(Value::items(arena_.copy(messages)));
     in_map.push_back(id);

@@ -33,9 +33,11 @@ class KafkaEvents final : public EventReader {
   Result<> check_records(const checkers::LogOperation& operation);
   Result<> lose(std::string_view what);
   void write(const checkers::LogOperation& operation, bool completion, Event& event);
-  void add_consumer_fields(const checkers::LogOperation& operation, bool completion, std::vector<Value>& fields);
+  void add_consumer_fields(const checkers::LogOperation& operation, bool completion,
+                           std::vector<Value>& fields);
   void add_sends(const checkers::LogOperation& operation, bool offsets, std::vector<Value>& mops);
-  void add_polls(const checkers::LogOperation& operation, bool completion, std::vector<Value>& mops);
+  void add_polls(const checkers::LogOperation& operation, bool completion,
+                 std::vector<Value>& mops);
   Value partition(checkers::PartitionIndex id) const;
   Value sequence(std::initializer_list<Value> items, Kind kind = Kind::vector);
 
@@ -47,7 +49,7 @@ class KafkaEvents final : public EventReader {
   std::vector<std::size_t> faults_;  // The indexes of the faults, ordered by start time.
   std::size_t next_fault_ = 0;
   std::size_t next_event_ = 0;
-  std::uint32_t operation_ = 0;  // The operation of the last event that was read.
+  std::uint32_t operation_ = 0;     // The operation of the last event that was read.
   std::set<std::int32_t> members_;  // The processes that have subscribed.
   Arena arena_;
   LeftOut left_out_;

@@ -24,9 +24,10 @@ using checkers::RecordAttributes;
 namespace {
 
 constexpr std::int64_t int64_max = std::numeric_limits<std::int64_t>::max();
-constexpr std::array kinds{OperationKind::send,      OperationKind::poll,   OperationKind::assign,
-                           OperationKind::seek,      OperationKind::txn,    OperationKind::subscribe,
-                           OperationKind::rebalance, OperationKind::commit, OperationKind::offset_fetch};
+constexpr std::array kinds{
+    OperationKind::send,      OperationKind::poll,   OperationKind::assign,
+    OperationKind::seek,      OperationKind::txn,    OperationKind::subscribe,
+    OperationKind::rebalance, OperationKind::commit, OperationKind::offset_fetch};
 
 // The fields of an event that the reader does not know already.
 enum Field : std::size_t {
@@ -49,9 +50,10 @@ enum Field : std::size_t {
   found_empty,
   acks
 };
-constexpr std::array<std::string_view, 18> field_names{"index", "time",       "op",      "process",        "type",  "f",
-                                                       "value", "error",      "final",   "rebalanced",     "end",   "polled",
-                                                       "group", "generation", "decided", "read_committed", "empty", "acks"};
+constexpr std::array<std::string_view, 18> field_names{
+    "index", "time",       "op",      "process",        "type",  "f",
+    "value", "error",      "final",   "rebalanced",     "end",   "polled",
+    "group", "generation", "decided", "read_committed", "empty", "acks"};
 
 struct Fields {
   std::bitset<field_names.size()> present;
@@ -60,7 +62,9 @@ struct Fields {
   bool has(Field field) const { return present[field]; }
 };
 
-bool is_listing(OperationKind kind) { return kind == OperationKind::rebalance || kind == OperationKind::offset_fetch; }
+bool is_listing(OperationKind kind) {
+  return kind == OperationKind::rebalance || kind == OperationKind::offset_fetch;
+}
 
 class OwnConverter final : public LogConverter {
  public:
@@ -89,9 +93,11 @@ class OwnConverter final : public LogConverter {
 
   Result<> read_header() {
     header_read_ = true;
-    if (!reader_->initial().is_nil()) return reader_->error("the header states an \"initial\" value, but a log starts empty");
+    if (!reader_->initial().is_nil())
+      return reader_->error("the header states an \"initial\" value, but a log starts empty");
     const Value partitions = reader_->header().find("partitions");
-    const bool named = std::ranges::all_of(partitions.items(), [](const Value& name) { return name.kind() == Kind::text; });
+    const bool named = std::ranges::all_of(
+        partitions.items(), [](const Value& name) { return name.kind() == Kind::text; });
     if (!partitions.is_nil() && (!partitions.is_sequence() || !named)) {
       return reader_->error("\"partitions\" of the header must be an array of names");
     }
@@ -100,7 +106,9 @@ class OwnConverter final : public LogConverter {
     TRY(read_names("clients", [&](std::int64_t number, std::string_view name) {
       names.processes[static_cast<std::int32_t>(number)] = name;
     }));
-    return read_names("senders", [&](std::int64_t number, std::string_view name) { names.senders[number] = name; });
+    return read_names("senders", [&](std::int64_t number, std::string_view name) {
+      names.senders[number] = name;
+    });
   }
 
   // Calls add(number, name) for each [number, name] in the header's list named `key`.
@@ -108,10 +116,12 @@ class OwnConverter final : public LogConverter {
   Result<> read_names(std::string_view key, Add add) {
     const Value pairs = reader_->header().find(key);
     const bool fits = std::ranges::all_of(pairs.items(), [](const Value& pair) {
-      return pair.items().size() == 2 && pair.items()[0].is_integer() && pair.items()[1].kind() == Kind::text;
+      return pair.items().size() == 2 && pair.items()[0].is_integer() &&
+             pair.items()[1].kind() == Kind::text;
     });
     if (!pairs.is_nil() && (!pairs.is_sequence() || !fits))
-      return reader_->error(fmt::format("\"{}\" of the header must be an array of [number, name]", key));
+      return reader_->error(
+          fmt::format("\"{}\" of the header must be an array of [number, name]", key));
     for (const Value& pair : pairs.items()) add(pair.items()[0].integer(), pair.items()[1].text());
     return {};
   }
@@ -122,8 +132,9 @@ class OwnConverter final : public LogConverter {
     for (std::size_t i = 0; i < entries.size(); i += 2) {
       const auto known = std::ranges::find(field_names, entries[i].text());
       if (known == field_names.end()) {
-        return reader_->error(
-            entries[i], fmt::format("unknown key \"{}\"; an event has {}", entries[i].text(), fmt::join(field_names, ", ")));
+        return reader_->error(entries[i],
+                              fmt::format("unknown key \"{}\"; an event has {}", entries[i].text(),
+                                          fmt::join(field_names, ", ")));
       }
       const auto field = static_cast<std::size_t>(known - field_names.begin());
       fields_.present[field] = true;
@@ -133,10 +144,13 @@ class OwnConverter final : public LogConverter {
   }
 
   Result<std::int64_t> integer(Field field, std::int64_t low, std::int64_t high) const {
-    if (!fields_.has(field)) return fail(field, fmt::format("\"{}\" is missing", field_names[field]));
+    if (!fields_.has(field))
+      return fail(field, fmt::format("\"{}\" is missing", field_names[field]));
     const Value& found = fields_.values[field];
-    if (found.is_integer() && found.integer() >= low && found.integer() <= high) return found.integer();
-    return fail(field, fmt::format("\"{}\" must be an integer from {} to {}", field_names[field], low, high));
+    if (found.is_integer() && found.integer() >= low && found.integer() <= high)
+      return found.integer();
+    return fail(field, fmt::format("\"{}\" must be an integer from {} to {}", field_names[field],
+                                   low, high));
   }
 
   Result<bool> flag(Field field) const {
@@ -183,7 +197,8 @@ class OwnConverter final : public LogConverter {
     const Time now = Time(Duration(TRY(integer(time, 0, int64_max))));
     if (now < last_time_) return fail(time, "this event is earlier than the one before it");
     last_time_ = now;
-    TRY(integer(process, std::numeric_limits<std::int32_t>::min(), std::numeric_limits<std::int32_t>::max()));
+    TRY(integer(process, std::numeric_limits<std::int32_t>::min(),
+                std::numeric_limits<std::int32_t>::max()));
     if (fields_.has(op)) TRY(integer(op, 0, int64_max));
     const OperationKind kind = TRY(read_kind());
     if (event_->type == EventType::invoke) return invoke(now, kind);
@@ -195,7 +210,8 @@ class OwnConverter final : public LogConverter {
       if (event_->f == to_string(kind)) return kind;
     }
     std::string names;
-    for (const OperationKind kind : kinds) names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ", to_string(kind));
+    for (const OperationKind kind : kinds)
+      names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ", to_string(kind));
     return fail(f, fmt::format("\"f\" must be one of {}", names));
   }
 
@@ -243,9 +259,11 @@ class OwnConverter final : public LogConverter {
     const std::string known = history.groups[before.group];
     const std::string_view name = fields_.has(group) ? TRY(text(group)) : std::string_view(known);
     if (name.empty())
-      return fail(fields_.has(group) ? group : generation, "a generation needs a \"group\" with a name");
+      return fail(fields_.has(group) ? group : generation,
+                  "a generation needs a \"group\" with a name");
     std::int64_t number = before.generation;
-    if (fields_.has(generation)) number = TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max()));
+    if (fields_.has(generation))
+      number = TRY(integer(generation, -1, std::numeric_limits<std::int32_t>::max()));
     builder_.recorder().set_group(id, name, static_cast<std::int32_t>(number));
     return {};
   }
@@ -256,21 +274,26 @@ class OwnConverter final : public LogConverter {
     if (!fields_.has(decided)) return {};
     const LogOperation& operation = builder_.operation(id);
     if (operation.kind != OperationKind::txn) return fail(decided, "\"decided\" belongs to a txn");
-    const std::int64_t events = TRY(integer(decided, std::int64_t{operation.invoke_index} + 1, no_event - 1));
+    const std::int64_t events =
+        TRY(integer(decided, std::int64_t{operation.invoke_index} + 1, no_event - 1));
     builder_.recorder().set_decided(id, static_cast<std::uint32_t>(events));
     return {};
   }
 
   Result<> complete(Time now, OperationKind kind) {
     const std::optional<std::uint32_t> number = TRY(builder_.pairing().close(*event_, *reader_));
-    if (!number) return fail(fields_.has(op) ? op : process, "this completes an operation that is not under way");
+    if (!number)
+      return fail(fields_.has(op) ? op : process,
+                  "this completes an operation that is not under way");
     const OperationId id(*number);
     const LogOperation& operation = builder_.operation(id);
     if (operation.process != *event_->process) {
-      return fail(process, fmt::format("the operation was invoked by process {}", operation.process));
+      return fail(process,
+                  fmt::format("the operation was invoked by process {}", operation.process));
     }
     TRY(forbid({final, read_committed, acks}, "belongs to the invocation"));
-    if (kind != OperationKind::poll && kind != OperationKind::txn) TRY(forbid({end, found_empty}, "belongs to a poll"));
+    if (kind != OperationKind::poll && kind != OperationKind::txn)
+      TRY(forbid({end, found_empty}, "belongs to a poll"));
     if (!has_values(kind)) TRY(forbid({rebalanced}, "belongs to a send, a poll or a txn"));
     if (TRY(flag(rebalanced))) builder_.recorder().set_rebalanced(id);
     if (kind != OperationKind::txn) TRY(forbid({polled}, "belongs to a txn"));
@@ -278,7 +301,8 @@ class OwnConverter final : public LogConverter {
     return complete(id, now, kind, outcome_of(event_->type), TRY(text(error)));
   }
 
-  Result<> complete(OperationId id, Time now, OperationKind kind, Outcome outcome, std::string_view problem) {
+  Result<> complete(OperationId id, Time now, OperationKind kind, Outcome outcome,
+                    std::string_view problem) {
     checkers::HistoryRecorder& recorder = builder_.recorder();
     switch (kind) {
       case OperationKind::send:
@@ -320,7 +344,8 @@ class OwnConverter final : public LogConverter {
     const Value& names = fields_.values[found_empty];
     if (!names.is_sequence() || !std::ranges::all_of(names.items(), &Value::is_name))
       return fail(found_empty, R"("empty" must be an array of partitions)");
-    for (const Value& name : names.items()) builder_.recorder().add_found_empty(id, builder_.partition(name.text()));
+    for (const Value& name : names.items())
+      builder_.recorder().add_found_empty(id, builder_.partition(name.text()));
     return {};
   }
 
@@ -328,8 +353,8 @@ class OwnConverter final : public LogConverter {
     if (fields_.has(found_empty)) TRY(read_found_empty(id));
     if (!fields_.has(end)) return {};
     const std::span<const Value> items = fields_.values[end].items();
-    const bool shaped =
-        fields_.values[end].is_sequence() && items.size() == 2 && items[0].kind() == Kind::text && items[1].is_integer();
+    const bool shaped = fields_.values[end].is_sequence() && items.size() == 2 &&
+                        items[0].kind() == Kind::text && items[1].is_integer();
     if (!shaped || items[1].integer() < 0) return fail(end, R"("end" must be [partition, offset])");
     builder_.recorder().set_exact_end(id, builder_.partition(items[0].text()), items[1].integer());
     return {};
@@ -341,19 +366,22 @@ class OwnConverter final : public LogConverter {
     records_.clear();
     attributes_.clear();
     const auto bad = [&] {
-      return fail(field, fmt::format("\"{}\" must be an array of [partition, offset or null{}]", field_names[field],
-                                     with_values ? ", integer" : ""));
+      return fail(field, fmt::format("\"{}\" must be an array of [partition, offset or null{}]",
+                                     field_names[field], with_values ? ", integer" : ""));
     };
 
     if (!fields_.has(field) || !fields_.values[field].is_sequence()) return bad();
     for (const Value& item : fields_.values[field].items()) {
       const std::span<const Value> parts = item.items();
       const std::size_t size = with_values ? 3 : 2;
-      if (!item.is_sequence() || parts.size() < size || parts.size() > size + (with_values ? 1 : 0)) return bad();
-      const bool has_valid_offset = parts[1].is_nil() || (parts[1].is_integer() && parts[1].integer() >= 0);
+      if (!item.is_sequence() || parts.size() < size || parts.size() > size + (with_values ? 1 : 0))
+        return bad();
+      const bool has_valid_offset =
+          parts[1].is_nil() || (parts[1].is_integer() && parts[1].integer() >= 0);
       if (parts[0].kind() != Kind::text || !has_valid_offset) return bad();
 
-      LogRecord record{builder_.partition(parts[0].text()), parts[1].is_nil() ? no_offset : parts[1].integer(), 0};
+      LogRecord record{builder_.partition(parts[0].text()),
+                       parts[1].is_nil() ? no_offset : parts[1].integer(), 0};
       if (with_values && !parts[2].is_integer()) return bad();
       if (with_values) record.value = parts[2].integer();
       if (parts.size() > size) TRY(read_attributes(parts[size]));
@@ -367,9 +395,11 @@ class OwnConverter final : public LogConverter {
   Result<> read_attributes(const Value& map) {
     RecordAttributes row;
     if (!map.is_map())
-      return reader_->error(map, "what follows a record's value must be an object: {\"key\":...,\"producer\":...}");
+      return reader_->error(
+          map, "what follows a record's value must be an object: {\"key\":...,\"producer\":...}");
     const std::span<const Value> entries = map.items();
-    for (std::size_t i = 0; i < entries.size(); i += 2) TRY(read_attribute(entries[i], entries[i + 1], row));
+    for (std::size_t i = 0; i < entries.size(); i += 2)
+      TRY(read_attribute(entries[i], entries[i + 1], row));
     attributes_.resize(records_.size() + 1);
     attributes_.back() = row;
     return {};
@@ -392,13 +422,15 @@ class OwnConverter final : public LogConverter {
       row.epoch = static_cast<std::int16_t>(found.integer());
     } else if (name.text() == "bytes" && in(0, int32_max)) {
       row.bytes = static_cast<std::int32_t>(found.integer());
-    } else if (name.text() == "timestamp" && in(std::numeric_limits<std::int64_t>::min() + 1, int64_max)) {
+    } else if (name.text() == "timestamp" &&
+               in(std::numeric_limits<std::int64_t>::min() + 1, int64_max)) {
       row.timestamp = Time(Duration(found.integer()));
     } else if (name.text() == "tombstone" && found.kind() == Kind::boolean) {
       row.tombstone = found.is_true();
     } else {
-      return reader_->error(
-          name, "a record may have key, producer, epoch, sequence, bytes, timestamp (integers) and tombstone (true or false)");
+      return reader_->error(name,
+                            "a record may have key, producer, epoch, sequence, bytes, timestamp "
+                            "(integers) and tombstone (true or false)");
     }
     return {};
   }
@@ -410,15 +442,18 @@ class OwnConverter final : public LogConverter {
     if (!fields_.has(value)) return {};
     TRY(read_records(value, true));
     const std::span<const LogRecord> sent = builder_.history().sent_by(operation);
-    const auto same = [](const LogRecord& a, const LogRecord& b) { return a.partition == b.partition && a.value == b.value; };
-    if (!std::ranges::equal(records_, sent, same)) return fail(value, "the completion of a send must repeat its records");
+    const auto same = [](const LogRecord& a, const LogRecord& b) {
+      return a.partition == b.partition && a.value == b.value;
+    };
+    if (!std::ranges::equal(records_, sent, same))
+      return fail(value, "the completion of a send must repeat its records");
     for (const LogRecord& record : records_) offsets_.push_back(record.offset);
     return {};
   }
 
   LogHistoryBuilder builder_;
   const EventReader* reader_ = nullptr;  // The reader of the event that is being added.
-  const Event* event_ = nullptr;  // The event that is being added.
+  const Event* event_ = nullptr;         // The event that is being added.
   Fields fields_;
   bool header_read_ = false;
   Time last_time_{};

@@ -9,9 +9,9 @@
 #include <unordered_map>
 
 #include "checkers/formats/convert/fault_collector.h"
-#include "checkers/formats/names.h"
 #include "checkers/formats/convert/pairing.h"
 #include "checkers/formats/convert/to_log.h"
+#include "checkers/formats/names.h"
 
 namespace faultline::formats {
 
@@ -19,7 +19,9 @@ class LogHistoryBuilder {
  public:
   checkers::HistoryRecorder& recorder() { return recorder_; }
   const checkers::LogHistory& history() const { return recorder_.history(); }
-  const checkers::LogOperation& operation(checkers::OperationId id) const { return history().operations[id.value()]; }
+  const checkers::LogOperation& operation(checkers::OperationId id) const {
+    return history().operations[id.value()];
+  }
 
   checkers::PartitionIndex partition(std::string_view name) {
     if (!history().partitions.empty() && history().partitions[last_.value()] == name) return last_;

@@ -34,7 +34,8 @@ class Pairing {
   /// Returns the process of an event. If the file names none, each operation gets its own negative
   /// process number.
   std::int32_t process_of(const Event& event, std::uint32_t operation) const {
-    return event.process ? *event.process : -1 - static_cast<std::int32_t>(operation & 0x3fff'ffffu);
+    return event.process ? *event.process
+                         : -1 - static_cast<std::int32_t>(operation & 0x3fff'ffffu);
   }
 
  private:

@@ -1,9 +1,10 @@
 // LogConverter: converts send and poll events to a history for the log checkers
 // (checkers/history.h).
 //
-// Two dialects. Ours is docs/checkers/history-format.md: strict, since a misspelt field would change the verdict. The other is
-// that of Jepsen's workload `kafka` (and Maelstrom's of that name): operations :send, :poll and :txn of micro-operations [:send k
-// v] and [:poll], completed as [:send k [offset v]] and [:poll {k [[offset v] ...]}], with :assign and :subscribe.
+// Two dialects. Ours is docs/checkers/history-format.md: strict, since a misspelt field would
+// change the verdict. The other is that of Jepsen's workload `kafka` (and Maelstrom's of that
+// name): operations :send, :poll and :txn of micro-operations [:send k v] and [:poll], completed as
+// [:send k [offset v]] and [:poll {k [[offset v] ...]}], with :assign and :subscribe.
 #pragma once
 
 #include <memory>

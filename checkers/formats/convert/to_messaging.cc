@@ -38,7 +38,8 @@ struct FunctionName {
   Family family;
   std::string_view name;
   messaging::Function function;
-  int step = 0;  // A counter operation adds `step` times its value, or just `step` if it has no value.
+  // A counter operation adds `step` times its value, or just `step` if it has no value.
+  int step = 0;
 };
 
 constexpr auto function_names = [] {
@@ -74,7 +75,8 @@ constexpr auto function_names = [] {
                                       {bank, "read", read}});
 }();
 
-Result<FunctionName> function_named(messaging::Checker checker, const Event& event, const EventReader& reader) {
+Result<FunctionName> function_named(messaging::Checker checker, const Event& event,
+                                    const EventReader& reader) {
   const Family family = family_of(checker);
   for (const FunctionName& function : function_names) {
     if (function.family == family && function.name == event.f) return function;
@@ -86,7 +88,8 @@ Result<FunctionName> function_named(messaging::Checker checker, const Event& eve
     if (function.family == family) names.push_back(function.name);
   }
   return reader.error(event.fields.find("f"),
-                      fmt::format("\"{}\" is not an operation of the workload {}, which has {}. For another workload give --model",
+                      fmt::format("\"{}\" is not an operation of the workload {}, which has {}. "
+                                  "For another workload give --model",
                                   event.f, to_string(checker), fmt::join(names, ", ")));
 }
 
@@ -98,15 +101,19 @@ bool is_word_for_empty(const Value& value) {
 }  // namespace
 
 bool is_marked_final(const Event& event) {
-  return event.f == "final-read" || event.fields.find("final?").is_true() || event.fields.find("final").is_true();
+  return event.f == "final-read" || event.fields.find("final?").is_true() ||
+         event.fields.find("final").is_true();
 }
 
 bool failed_as_empty(const Event& event) {
   if (event.type != EventType::fail) return false;
-  const Value error = event.error.is_sequence() && !event.error.items().empty() ? event.error.items().front() : event.error;
+  const Value error = event.error.is_sequence() && !event.error.items().empty()
+                          ? event.error.items().front()
+                          : event.error;
   const Value value = target_of(event, false).value;
   // Some of Jepsen's clients record an empty queue as a failure without any error.
-  const bool is_silent = event.f == "dequeue" && error.is_nil() && value.is_nil() && !event.fields.contains("exception");
+  const bool is_silent = event.f == "dequeue" && error.is_nil() && value.is_nil() &&
+                         !event.fields.contains("exception");
   return is_silent || is_word_for_empty(error) || is_word_for_empty(value);
 }
 
@@ -122,13 +129,16 @@ Result<> MessagingConverter::add(const Event& event, const EventReader& reader) 
   }
   if (TRY(initial_.read(event, reader))) return {};
   if (events_ == 0 && !initial_.empty()) TRY(read_initial(reader));
-  if (events_ == messaging::never - 1) return reader.error("the history has more than 4 billion events, which is too many");
+  if (events_ == messaging::never - 1)
+    return reader.error("the history has more than 4 billion events, which is too many");
   return event.type == EventType::invoke ? begin(event, reader) : end(event, reader);
 }
 
 Result<> MessagingConverter::read_initial(const EventReader& reader) {
   if (family_of(checker_) != Family::bank)
-    return reader.error(fmt::format("an initial value is stated, but the workload {} starts with nothing", to_string(checker_)));
+    return reader.error(
+        fmt::format("an initial value is stated, but the workload {} starts with nothing",
+                    to_string(checker_)));
   std::vector<Value> amounts;
   for (const auto& [account, balance] : initial_.by_key()) {
     history_.accounts.push_back(account_number(Value::text(account)));
@@ -139,7 +149,8 @@ Result<> MessagingConverter::read_initial(const EventReader& reader) {
   std::int64_t total = 0;
   for (const Value& amount : amounts) {
     if (!amount.is_integer() || __builtin_add_overflow(total, amount.integer(), &total))
-      return reader.error("a bank starts with an integer as its total, or with an integer for each account");
+      return reader.error(
+          "a bank starts with an integer as its total, or with an integer for each account");
   }
   history_.total = total;
   return {};
@@ -167,29 +178,37 @@ Result<> MessagingConverter::begin(const Event& event, const EventReader& reader
     return {};
   }
   operation.key = key_number(target.key);
-  if (!writes && function.function != messaging::Function::other && !target.keyed) read_without_pair_ = true;
-  if (writes && function.family == Family::counter) return read_amount(target.value, function.step, operation, reader);
+  if (!writes && function.function != messaging::Function::other && !target.keyed)
+    read_without_pair_ = true;
+  if (writes && function.family == Family::counter)
+    return read_amount(target.value, function.step, operation, reader);
   if (!sends) return {};
-  if (target.value.is_nil()) return reader.error(event.value, "the invocation must have the value that it writes");
+  if (target.value.is_nil())
+    return reader.error(event.value, "the invocation must have the value that it writes");
   if (is_word_for_empty(target.value)) sent_words_.emplace(target.value.text());
   add_value(operation, values_.number(target.value));
   return {};
 }
 
-Result<> MessagingConverter::read_amount(const Value& value, int step, messaging::Operation& add, const EventReader& reader) {
+Result<> MessagingConverter::read_amount(const Value& value, int step, messaging::Operation& add,
+                                         const EventReader& reader) {
   if (!value.is_integer() && (step == 0 || !value.is_nil()))
     return reader.error(value, "the value added to a counter must be an integer");
   const std::int64_t amount = value.is_nil() ? 1 : value.integer();
   constexpr std::uint64_t magnitudes_max = std::uint64_t{1} << 62;
-  magnitudes_ += amount < 0 ? 0 - static_cast<std::uint64_t>(amount) : static_cast<std::uint64_t>(amount);
-  if (magnitudes_ > magnitudes_max) return reader.error(value, "the adds are too large: their sum must fit 62 bits");
+  magnitudes_ +=
+      amount < 0 ? 0 - static_cast<std::uint64_t>(amount) : static_cast<std::uint64_t>(amount);
+  if (magnitudes_ > magnitudes_max)
+    return reader.error(value, "the adds are too large: their sum must fit 62 bits");
   add_value(add, step < 0 ? -amount : amount);
   return {};
 }
 
 Result<> MessagingConverter::end(const Event& event, const EventReader& reader) {
   const std::optional<std::uint32_t> number = TRY(pairing_.close(event, reader));
-  if (!number) return reader.error("this completes an operation that was not invoked; the checker needs the invocations too");
+  if (!number)
+    return reader.error(
+        "this completes an operation that was not invoked; the checker needs the invocations too");
   messaging::Operation& operation = history_.operations[*number];
   const bool writes = operation.function == messaging::Function::write;
   operation.outcome = outcome_of(event.type);
@@ -201,12 +220,13 @@ Result<> MessagingConverter::end(const Event& event, const EventReader& reader) 
   if (operation.ok()) TRY(open.mapped().request.check_result(event.key, event.value, reader));
   if (writes || operation.function == messaging::Function::other) return {};
   const Value result = open.mapped().keyed ? target_of(event, false).value : event.value;
-  if (operation.function != messaging::Function::read) return read_received(event, result, *number, reader);
+  if (operation.function != messaging::Function::read)
+    return read_received(event, result, *number, reader);
   return operation.ok() ? read_result(event, result, *number, reader) : Result<>();
 }
 
-Result<> MessagingConverter::read_received(const Event& event, const Value& value, std::uint32_t number,
-                                           const EventReader& reader) {
+Result<> MessagingConverter::read_received(const Event& event, const Value& value,
+                                           std::uint32_t number, const EventReader& reader) {
   messaging::Operation& read = history_.operations[number];
   const bool single = read.function == messaging::Function::dequeue;
   const auto means_empty = [&] {
@@ -223,7 +243,9 @@ Result<> MessagingConverter::read_received(const Event& event, const Value& valu
   } else if (means_empty()) {
     read.found_empty = true;
   } else if (!value.is_collection()) {
-    if (!single) return reader.error(value, fmt::format("the completion of a {} is a collection of messages", event.f));
+    if (!single)
+      return reader.error(
+          value, fmt::format("the completion of a {} is a collection of messages", event.f));
     reads_single_values_ = true;
     add_value(read, values_.number(value));
   } else if (single) {
@@ -234,20 +256,23 @@ Result<> MessagingConverter::read_received(const Event& event, const Value& valu
   return {};
 }
 
-Result<> MessagingConverter::read_result(const Event& event, const Value& value, std::uint32_t number,
-                                         const EventReader& reader) {
+Result<> MessagingConverter::read_result(const Event& event, const Value& value,
+                                         std::uint32_t number, const EventReader& reader) {
   messaging::Operation& read = history_.operations[number];
   switch (family_of(checker_)) {
     case Family::bank: return read_balances(value, read, reader);
     case Family::ids: add_value(read, values_.number(value)); break;
     case Family::counter:
-      if (!value.is_integer() && !value.is_nil()) return reader.error(event.value, "the read of a counter returns an integer");
+      if (!value.is_integer() && !value.is_nil())
+        return reader.error(event.value, "the read of a counter returns an integer");
       add_value(read, value.is_nil() ? 0 : value.integer());
       break;
     case Family::queue:
     case Family::set:
       if (!value.is_collection() && !value.is_nil())
-        return reader.error(event.value, "the read of a set returns a collection of elements; a number suggests --model counter");
+        return reader.error(event.value,
+                            "the read of a set returns a collection of elements; a number suggests "
+                            "--model counter");
       add_items(read, value);
       break;
   }
@@ -256,12 +281,14 @@ Result<> MessagingConverter::read_result(const Event& event, const Value& value,
 
 // The value is either a map from accounts to balances, or a list of the balances of accounts 0, 1,
 // 2, ...
-Result<> MessagingConverter::read_balances(const Value& value, messaging::Operation& read, const EventReader& reader) {
+Result<> MessagingConverter::read_balances(const Value& value, messaging::Operation& read,
+                                           const EventReader& reader) {
   if (!value.is_map() && !value.is_sequence() && !value.is_nil())
     return reader.error(value, "the read of a bank returns a map from accounts to their balances");
   const std::span<const Value> items = value.items();
   for (std::size_t i = value.is_map() ? 1 : 0; i < items.size(); i += value.is_map() ? 2 : 1) {
-    if (!items[i].is_integer() && !items[i].is_nil()) return reader.error(items[i], "a balance must be an integer");
+    if (!items[i].is_integer() && !items[i].is_nil())
+      return reader.error(items[i], "a balance must be an integer");
     add_value(read, value.is_map() ? account_number(items[i - 1]) : static_cast<std::int64_t>(i));
     add_value(read, items[i].is_nil() ? messaging::no_balance : items[i].integer());
   }
@@ -288,9 +315,12 @@ bool MessagingConverter::has_tuples() const {
   };
   if (std::ranges::any_of(undecided_, has_other_size)) return false;
   ValueNumbers numbers;
-  std::unordered_map<std::int64_t, std::int64_t> owners;  // Maps each item to the first collection that contains it.
+  // Maps each item to the first collection that contains it.
+  std::unordered_map<std::int64_t, std::int64_t> owners;
   for (const Undecided& write : undecided_) {
-    if (history_.operations[write.operation].function != messaging::Function::write || has_key(write)) continue;
+    if (history_.operations[write.operation].function != messaging::Function::write ||
+        has_key(write))
+      continue;
     const std::int64_t whole = numbers.number(write.value);
     for (const Value& item : write.value.items()) {
       if (owners.try_emplace(numbers.number(item), whole).first->second != whole) return true;
@@ -313,7 +343,9 @@ void MessagingConverter::decide(const Undecided& undecided) {
   for (const Value& item : value.items()) add_value(operation, values_.number(item));
 }
 
-std::uint32_t MessagingConverter::key_number(const Value& key) { return key.is_nil() ? 0 : keys_.number(plain_text(key)); }
+std::uint32_t MessagingConverter::key_number(const Value& key) {
+  return key.is_nil() ? 0 : keys_.number(plain_text(key));
+}
 
 // The keys of JSON objects are strings, so account 7 is written as "7".
 std::int64_t MessagingConverter::account_number(const Value& account) {
@@ -321,7 +353,9 @@ std::int64_t MessagingConverter::account_number(const Value& account) {
   const std::string_view text = account.text();
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return values_.number(error == std::errc{} && end == text.data() + text.size() ? Value::integer(number) : Value::text(text));
+  return values_.number(error == std::errc{} && end == text.data() + text.size()
+                            ? Value::integer(number)
+                            : Value::text(text));
 }
 
 messaging::History MessagingConverter::take() && {

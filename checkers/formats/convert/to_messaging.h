@@ -1,8 +1,9 @@
 // MessagingConverter: converts events on queues, sets, counters, id generators and banks to a
 // history for checkers/messaging.
 //
-// A collection in the value of a write can be Jepsen's pair [key value], a batch, or one message. Only the reads tell which, and
-// they may all come at the end. So such values are kept, and are taken apart when the whole history has been read.
+// A collection in the value of a write can be Jepsen's pair [key value], a batch, or one message.
+// Only the reads tell which, and they may all come at the end. So such values are kept, and are
+// taken apart when the whole history has been read.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +14,8 @@
 
 #include "base/result.h"
 #include "checkers/formats/convert/initial_values.h"
-#include "checkers/formats/names.h"
 #include "checkers/formats/convert/pairing.h"
+#include "checkers/formats/names.h"
 #include "checkers/formats/request.h"
 #include "checkers/formats/tally.h"
 #include "checkers/messaging/check.h"
@@ -53,13 +54,18 @@ class MessagingConverter {
   Result<> read_initial(const EventReader& reader);
   Result<> begin(const Event& event, const EventReader& reader);
   Result<> end(const Event& event, const EventReader& reader);
-  Result<> read_amount(const Value& value, int step, messaging::Operation& add, const EventReader& reader);
-  Result<> read_result(const Event& event, const Value& value, std::uint32_t number, const EventReader& reader);
-  Result<> read_received(const Event& event, const Value& value, std::uint32_t number, const EventReader& reader);
+  Result<> read_amount(const Value& value, int step, messaging::Operation& add,
+                       const EventReader& reader);
+  Result<> read_result(const Event& event, const Value& value, std::uint32_t number,
+                       const EventReader& reader);
+  Result<> read_received(const Event& event, const Value& value, std::uint32_t number,
+                         const EventReader& reader);
   Result<> read_balances(const Value& value, messaging::Operation& read, const EventReader& reader);
   void add_value(messaging::Operation& operation, std::int64_t value);
   void add_items(messaging::Operation& operation, const Value& collection);
-  bool has_key(const Undecided& undecided) const { return undecided.may_have_key && !read_without_pair_; }
+  bool has_key(const Undecided& undecided) const {
+    return undecided.may_have_key && !read_without_pair_;
+  }
   bool has_tuples() const;
   void decide(const Undecided& undecided);
   std::uint32_t key_number(const Value& key);
@@ -75,12 +81,14 @@ class MessagingConverter {
   std::unordered_map<std::uint32_t, Open> open_;
   Arena arena_;
   std::vector<Undecided> undecided_;
-  std::set<std::string, std::less<>> sent_words_;  // The sent messages that look like a word for an empty queue.
+  /// The sent messages that look like a word for an empty queue.
+  std::set<std::string, std::less<>> sent_words_;
   std::uint32_t events_ = 0;
-  std::uint64_t magnitudes_ = 0;  // The sum of the absolute values of all additions to counters.
+  std::uint64_t magnitudes_ = 0;    // The sum of the absolute values of all additions to counters.
   bool read_without_pair_ = false;  // If this flag is set, the history has no independent keys.
   bool collections_are_values_ = false;  // Whether a collection is one message rather than a batch.
-  bool reads_single_values_ = false;  // Whether any read returned a message that is not a collection.
+  /// Whether any read returned a message that is not a collection.
+  bool reads_single_values_ = false;
 };
 
 }  // namespace faultline::formats

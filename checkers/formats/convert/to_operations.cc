@@ -12,8 +12,9 @@ namespace faultline::formats {
 
 namespace {
 
-constexpr std::array models{Model::register_, Model::multi_register, Model::kv,    Model::mutex, Model::owned_mutex,
-                            Model::set,       Model::queue,          Model::stack, Model::log,   Model::znodes};
+constexpr std::array models{
+    Model::register_, Model::multi_register, Model::kv,    Model::mutex, Model::owned_mutex,
+    Model::set,       Model::queue,          Model::stack, Model::log,   Model::znodes};
 
 OperationVector empty_vector(Model model) {
   switch (model) {
@@ -33,27 +34,33 @@ OperationVector empty_vector(Model model) {
 
 Target target_in(const Event& event, Model model, bool keyed) {
   if (keyed) return target_of(event, false);
-  return {model == Model::znodes && event.key.is_nil() ? event.value.find("path") : event.key, event.value};
+  return {model == Model::znodes && event.key.is_nil() ? event.value.find("path") : event.key,
+          event.value};
 }
 
 // Some responses do not repeat the request's value: a lock may return a token, and a znode may
 // return its state. The responses of a multi-register are compared during parsing.
 Request request_of(const Target& target, Model model, bool writes) {
-  const bool repeats =
-      model != Model::mutex && model != Model::owned_mutex && model != Model::znodes && model != Model::multi_register;
+  const bool repeats = model != Model::mutex && model != Model::owned_mutex &&
+                       model != Model::znodes && model != Model::multi_register;
   return {target.key, writes && repeats ? &target.value : nullptr};
 }
 
-Result<> check_result(const Request& request, Target result, const Event& event, Model model, const EventReader& reader) {
-  const bool with_offset = model == Model::log && result.value.is_sequence() && result.value.items().size() == 2;
+Result<> check_result(const Request& request, Target result, const Event& event, Model model,
+                      const EventReader& reader) {
+  const bool with_offset =
+      model == Model::log && result.value.is_sequence() && result.value.items().size() == 2;
   if (with_offset) result.value = result.value.items()[1];
-  if (model == Model::znodes && event.f == "create") result.key = event.key;  // A sequential znode gets a longer path than the request names.
+  // A sequential znode gets a longer path than the request names.
+  if (model == Model::znodes && event.f == "create") result.key = event.key;
   return request.check_result(result.key, result.value, reader);
 }
 
 }  // namespace
 
-bool has_initial_values(Model model) { return model == Model::register_ || model == Model::multi_register || model == Model::kv; }
+bool has_initial_values(Model model) {
+  return model == Model::register_ || model == Model::multi_register || model == Model::kv;
+}
 
 std::span<const Model> all_models() { return models; }
 
@@ -78,7 +85,8 @@ std::optional<Model> parse_model(std::string_view name) {
   if (name == "lock") return Model::mutex;
   if (name == "linearizable-set") return Model::set;
   if (name == "linearizable-queue") return Model::queue;
-  const auto found = std::ranges::find_if(models, [&](Model model) { return to_string(model) == name; });
+  const auto found =
+      std::ranges::find_if(models, [&](Model model) { return to_string(model) == name; });
   return found == models.end() ? std::nullopt : std::optional(*found);
 }
 
@@ -95,9 +103,11 @@ Result<> OperationConverter::add(const Event& event, const EventReader& reader) 
   }
   const bool statement = TRY(read_.initial.read(event, reader));
   if (!read_.initial.empty() && !has_initial_values(read_.model))
-    return reader.error("an initial value is stated, but a " + std::string(to_string(read_.model)) + " starts empty");
+    return reader.error("an initial value is stated, but a " + std::string(to_string(read_.model)) +
+                        " starts empty");
   if (statement) return {};
-  if (events_ == linearizability::no_event - 1) return reader.error("the history is too long: more than 4 billion events");
+  if (events_ == linearizability::no_event - 1)
+    return reader.error("the history is too long: more than 4 billion events");
   return event.type == EventType::invoke ? begin(event, reader) : end(event, reader);
 }
 
@@ -119,7 +129,8 @@ Result<> OperationConverter::begin(const Event& event, const EventReader& reader
       },
       read_.operations));
 
-  requests_.emplace(number, request_of(target_in(event, read_.model, note.keyed), read_.model, note.writes));
+  requests_.emplace(
+      number, request_of(target_in(event, read_.model, note.keyed), read_.model, note.writes));
   ++events_;
   note.begun = tally_.time_of(event);
   tally_.begun(note.begun);
@@ -131,7 +142,8 @@ Result<> OperationConverter::end(const Event& event, const EventReader& reader) 
   const std::optional<std::uint32_t> number = TRY(pairing_.close(event, reader));
   if (!number)
     return reader.error(
-        "this completes an operation that was not invoked; without invocations the real-time order is unknown");
+        "this completes an operation that was not invoked; without invocations the real-time order "
+        "is unknown");
 
   Note& note = notes_[*number];
   const checkers::Outcome outcome = outcome_of(event.type);
@@ -161,7 +173,8 @@ ReadOperations OperationConverter::take() && {
   }
   std::visit(
       [&](auto& operations) {
-        std::erase_if(operations, [&](const auto& operation) { return notes_[operation.source].failed; });
+        std::erase_if(operations,
+                      [&](const auto& operation) { return notes_[operation.source].failed; });
       },
       read_.operations);
   read_.keys = keys_.names();

@@ -1,10 +1,11 @@
 // OperationConverter: converts events on a sequential object to operations for the linearizability
 // checker (checkers/linearizability).
 //
-// The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms (docs/checkers/histories.md has
-// the list). The object is named by the event's key, or by the first half of a pair, as Jepsen's `independent` has it: :value
-// [key value]. Inputs are taken from the invocation, outputs from an ok completion, and a failed operation is left out: `fail`
-// says that it has not happened.
+// The names of functions are those of Jepsen's and Porcupine's tests, with their usual synonyms
+// (docs/checkers/histories.md has the list). The object is named by the event's key, or by the
+// first half of a pair, as Jepsen's `independent` has it: :value [key value]. Inputs are taken from
+// the invocation, outputs from an ok completion, and a failed operation is left out: `fail` says
+// that it has not happened.
 #pragma once
 
 #include <cstdint>
@@ -18,15 +19,26 @@
 
 #include "base/result.h"
 #include "checkers/formats/convert/initial_values.h"
-#include "checkers/formats/names.h"
 #include "checkers/formats/convert/pairing.h"
+#include "checkers/formats/names.h"
 #include "checkers/formats/request.h"
 #include "checkers/formats/tally.h"
 #include "checkers/linearizability/models.h"
 
 namespace faultline::formats {
 
-enum class Model : std::uint8_t { register_, multi_register, kv, mutex, owned_mutex, set, queue, stack, log, znodes };
+enum class Model : std::uint8_t {
+  register_,
+  multi_register,
+  kv,
+  mutex,
+  owned_mutex,
+  set,
+  queue,
+  stack,
+  log,
+  znodes
+};
 
 std::span<const Model> all_models();
 /// Returns the model's name, such as "register" or "multi-register".
@@ -38,17 +50,18 @@ std::optional<Model> parse_model(std::string_view name);
 /// Returns whether the model's objects can have initial values.
 bool has_initial_values(Model model);
 
-using OperationVector =
-    std::variant<std::vector<linearizability::RegisterOperation>, std::vector<linearizability::MultiRegisterOperation>,
-                 std::vector<linearizability::KvOperation>, std::vector<linearizability::MutexOperation>,
-                 std::vector<linearizability::SetOperation>, std::vector<linearizability::QueueOperation>,
-                 std::vector<linearizability::LogOperation>, std::vector<linearizability::ZnodeOperation>>;
+using OperationVector = std::variant<
+    std::vector<linearizability::RegisterOperation>,
+    std::vector<linearizability::MultiRegisterOperation>, std::vector<linearizability::KvOperation>,
+    std::vector<linearizability::MutexOperation>, std::vector<linearizability::SetOperation>,
+    std::vector<linearizability::QueueOperation>, std::vector<linearizability::LogOperation>,
+    std::vector<linearizability::ZnodeOperation>>;
 
 struct ReadOperations {
   Model model = Model::register_;
   OperationVector operations;
   std::vector<std::string> keys;  // The names of the objects.
-  ValueNumbers values;  // The values that the numbers in the operations represent.
+  ValueNumbers values;            // The values that the numbers in the operations represent.
   InitialValues initial;
   /// `initial` as register values
   linearizability::Start<linearizability::Value> start{linearizability::nil};
@@ -92,7 +105,8 @@ class OperationConverter {
   Pairing pairing_;
   Tally tally_;
   std::vector<Note> notes_;  // There is one note per operation.
-  std::unordered_map<std::uint32_t, Request> requests_;  // The requests of the operations in progress.
+  /// The requests of the operations in progress.
+  std::unordered_map<std::uint32_t, Request> requests_;
   std::uint32_t events_ = 0;
 };
 

@@ -33,7 +33,8 @@ Mop mop_of(const Value& mop) {
   return name == "w" || name == "write" ? Mop::write : Mop::none;
 }
 
-constexpr std::string_view mop_hint = "expected a micro-operation: [:append key value], [:w key value] or [:r key value]";
+constexpr std::string_view mop_hint =
+    "expected a micro-operation: [:append key value], [:w key value] or [:r key value]";
 
 }  // namespace
 
@@ -43,8 +44,10 @@ Key TransactionConverter::key_of(const Value& value) {
   if (value.integer() < 0 || value.integer() >= static_cast<std::int64_t>(small_keys_max))
     return builder_.key({text.data(), text.size()});
   const auto number = static_cast<std::size_t>(value.integer());
-  if (number >= small_keys_.size()) small_keys_.resize(std::max(number + 1, small_keys_.size() * 2), unknown_key);
-  if (small_keys_[number] == unknown_key) small_keys_[number] = builder_.key({text.data(), text.size()}).value();
+  if (number >= small_keys_.size())
+    small_keys_.resize(std::max(number + 1, small_keys_.size() * 2), unknown_key);
+  if (small_keys_[number] == unknown_key)
+    small_keys_[number] = builder_.key({text.data(), text.size()}).value();
   return Key(small_keys_[number]);
 }
 
@@ -64,7 +67,8 @@ Result<> TransactionConverter::add(const Event& event, const EventReader& reader
   if (builder_.full()) return {};
 
   const bool statement = TRY(initial_.read(event, reader));
-  if (lists_ && !initial_.empty()) return reader.error("an initial value is stated, but a list starts empty");
+  if (lists_ && !initial_.empty())
+    return reader.error("an initial value is stated, but a list starts empty");
   if (statement) return {};
 
   realtime_ = realtime_ && reader.has_realtime();
@@ -81,7 +85,8 @@ Result<> TransactionConverter::add(const Event& event, const EventReader& reader
   return {};
 }
 
-Result<std::uint32_t> TransactionConverter::begin(const Event& event, const EventReader& reader, bool paired) {
+Result<std::uint32_t> TransactionConverter::begin(const Event& event, const EventReader& reader,
+                                                  bool paired) {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(open_.size()));
     open_.emplace_back();
@@ -101,11 +106,13 @@ Result<std::uint32_t> TransactionConverter::begin(const Event& event, const Even
 
 // Reads the micro-operations of an invocation. They are kept until the transaction ends, because
 // the completion may not repeat them.
-Result<> TransactionConverter::read_operations(const Event& event, const EventReader& reader, Open& open) {
+Result<> TransactionConverter::read_operations(const Event& event, const EventReader& reader,
+                                               Open& open) {
   open.operations.clear();
   open.writes = false;
   if (!event.value.is_sequence())
-    return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
+    return reader.error(event.value,
+                        "the value of a transaction must be a vector of micro-operations");
   for (const Value& mop : event.value.items()) {
     if (mop_of(mop) == Mop::none) return reader.error(mop, mop_hint);
     open.operations.push_back(request_of(mop));
@@ -123,27 +130,35 @@ TransactionConverter::Write TransactionConverter::request_of(const Value& mop) {
 
 // If a completion is not ok, its value may be an error, or may end at the point where the
 // transaction was interrupted.
-Result<> TransactionConverter::check_result(const Event& event, const EventReader& reader, const Open& open) {
+Result<> TransactionConverter::check_result(const Event& event, const EventReader& reader,
+                                            const Open& open) {
   const bool ok = event.type == EventType::ok;
   if (ok && !event.value.is_sequence())
-    return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
+    return reader.error(event.value,
+                        "the value of a transaction must be a vector of micro-operations");
   const std::span<const Value> mops = event.value.items();
   for (std::size_t i = 0; i < mops.size(); ++i) {
-    if (mop_of(mops[i]) == Mop::none) return ok ? Result<>(reader.error(mops[i], mop_hint)) : Result<>();
+    if (mop_of(mops[i]) == Mop::none)
+      return ok ? Result<>(reader.error(mops[i], mop_hint)) : Result<>();
     if (i >= open.operations.size() || request_of(mops[i]) != open.operations[i])
-      return reader.error(mops[i], "the completion must repeat the operations of the invocation, and this one differs");
+      return reader.error(
+          mops[i],
+          "the completion must repeat the operations of the invocation, and this one differs");
   }
   if (!ok || mops.size() == open.operations.size()) return {};
-  return reader.error(event.value,
-                      fmt::format("the completion must repeat the operations of the invocation: expected {}, found {}",
-                                  open.operations.size(), mops.size()));
+  return reader.error(
+      event.value,
+      fmt::format(
+          "the completion must repeat the operations of the invocation: expected {}, found {}",
+          open.operations.size(), mops.size()));
 }
 
 Result<> TransactionConverter::complete(const Event& event, const EventReader& reader, Open& open) {
   TRY(check_result(event, reader, open));
   const checkers::Outcome outcome = outcome_of(event.type);
   if (outcome == checkers::Outcome::ok) {
-    for (std::size_t i = 0; i < open.operations.size(); ++i) add_operation(event.value.items()[i], open.operations[i]);
+    for (std::size_t i = 0; i < open.operations.size(); ++i)
+      add_operation(event.value.items()[i], open.operations[i]);
   } else {
     add_known(open);
   }
@@ -191,12 +206,14 @@ void TransactionConverter::add_known(const Open& open) {
 std::vector<transactions::Value> TransactionConverter::initial_versions() {
   constexpr transactions::Value zero{0};
   std::vector<transactions::Value> versions;
-  for (const std::string& key : builder_.history().keys) versions.push_back(value_of(initial_.of(key)));
+  for (const std::string& key : builder_.history().keys)
+    versions.push_back(value_of(initial_.of(key)));
   if (realtime_) return versions;
   std::ranges::replace(versions, transactions::nil, zero);
   for (const transactions::MicroOperation& operation : builder_.history().operations) {
     transactions::Value& version = versions[operation.key().value()];
-    if (operation.is_write() && operation.value() == zero && version == zero) version = transactions::nil;
+    if (operation.is_write() && operation.value() == zero && version == zero)
+      version = transactions::nil;
   }
   return versions;
 }
@@ -210,7 +227,8 @@ TransactionHistory TransactionConverter::take_history() {
   TransactionHistory history = std::move(builder_).take();
   history.initial = std::move(versions);
   for (transactions::MicroOperation& operation : history.operations) {
-    if (operation.function() != Function::read_register && operation.function() != Function::write) continue;
+    if (operation.function() != Function::read_register && operation.function() != Function::write)
+      continue;
     if (operation.value() == history.initial_of(operation.key())) {
       operation.argument = transactions::nil.value();
     } else if (operation.value() == transactions::nil) {

@@ -1,9 +1,9 @@
 // TransactionConverter: converts transaction events to a history for the transaction checkers
 // (checkers/isolation).
 //
-// A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r k [v ...]] over lists, [:w k
-// v] and [:r k v] over registers, as Elle has them. Its writes are known from the invocation on; what it read is known if it is
-// ok.
+// A transaction is an operation whose value is a vector of micro-operations: [:append k v] and [:r
+// k [v ...]] over lists, [:w k v] and [:r k v] over registers, as Elle has them. Its writes are
+// known from the invocation on; what it read is known if it is ok.
 #pragma once
 
 #include <cstdint>
@@ -24,13 +24,15 @@ struct ReadTransactions {
   transactions::TransactionHistory history;
   InitialValues initial;
   checkers::Vacuity vacuity;
-  bool cut_short = false;  // True if the history was too long for 32-bit indices, so that the rest was not read.
+  /// True if the history was too long for 32-bit indices, so that the rest was not read.
+  bool cut_short = false;
 };
 
 class TransactionConverter {
  public:
   /// `lists` says whether reads return lists (list-append) or single values (rw-register).
-  explicit TransactionConverter(bool lists, InitialValues initial = {}) : lists_(lists), initial_(std::move(initial)) {}
+  explicit TransactionConverter(bool lists, InitialValues initial = {})
+      : lists_(lists), initial_(std::move(initial)) {}
 
   /// Takes the event that `reader` has just read. Errors: malformed, with the position.
   Result<> add(const Event& event, const EventReader& reader);
@@ -40,7 +42,8 @@ class TransactionConverter {
   struct Write {
     transactions::Key key;
     transactions::Value value{0};
-    transactions::Function function = transactions::Function::write;  // The function is either `write` or `read_unknown`.
+    // The function is either `write` or `read_unknown`.
+    transactions::Function function = transactions::Function::write;
 
     bool operator==(const Write&) const = default;
   };
@@ -75,7 +78,9 @@ class TransactionConverter {
   std::vector<Open> open_;
   std::vector<std::uint32_t> free_;
   std::vector<transactions::Value> list_;
-  std::vector<std::uint32_t> small_keys_;  // A lookup table for keys that are small integers. An entry is unknown_key until its key first occurs.
+  /// A lookup table for keys that are small integers. An entry is unknown_key until its key first
+  /// occurs.
+  std::vector<std::uint32_t> small_keys_;
   std::string text_;
   std::uint32_t operations_ = 0;
 };

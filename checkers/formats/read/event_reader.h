@@ -21,11 +21,16 @@
 namespace faultline::formats {
 
 enum class Format : std::uint8_t {
-  jsonl,  // Our own format, which has a header and then one event per line (docs/checkers/history-format.md).
-  json,  // The events of `jsonl` without a header, one per line or in an array, as elle-cli reads them.
+  /// Our own format, which has a header and then one event per line
+  /// (docs/checkers/history-format.md).
+  jsonl,
+  /// The events of `jsonl` without a header, one per line or in an array, as elle-cli reads them.
+  json,
   edn,  // Jepsen's history.edn and Porcupine's kv logs.
-  jepsen_log,  // Jepsen's history.txt and jepsen.log, whose lines end in text such as "5 :invoke :cas [1 2]".
-  porcupine,  // Porcupine's operations as JSON, with the fields ClientId, Input, Call, Output and Return.
+  /// Jepsen's history.txt and jepsen.log, whose lines end in text such as "5 :invoke :cas [1 2]".
+  jepsen_log,
+  /// Porcupine's operations as JSON, with the fields ClientId, Input, Call, Output and Return.
+  porcupine,
   sessions,  // The r(key,value,session,txn) format of PolySI, Plume and AWDIT.
 };
 

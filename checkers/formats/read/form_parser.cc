@@ -21,26 +21,34 @@ enum CharacterClass : std::uint8_t { space = 1, delimiter = 2, digit = 4, ends_t
 
 constexpr std::array<std::uint8_t, 256> character_classes = [] {
   std::array<std::uint8_t, 256> classes{};
-  for (const char c : std::string_view(" \n\t\r\f\v")) classes[static_cast<unsigned char>(c)] = space | delimiter;
-  for (const char c : std::string_view(",\";()[]{}")) classes[static_cast<unsigned char>(c)] = delimiter;
-  for (const char c : std::string_view("0123456789")) classes[static_cast<unsigned char>(c)] = digit;
+  for (const char c : std::string_view(" \n\t\r\f\v"))
+    classes[static_cast<unsigned char>(c)] = space | delimiter;
+  for (const char c : std::string_view(",\";()[]{}"))
+    classes[static_cast<unsigned char>(c)] = delimiter;
+  for (const char c : std::string_view("0123456789"))
+    classes[static_cast<unsigned char>(c)] = digit;
   for (unsigned code = 0; code < ' '; ++code) classes[code] |= ends_text;
   for (const char c : std::string_view("\"\\")) classes[static_cast<unsigned char>(c)] |= ends_text;
   return classes;
 }();
 
-bool is(CharacterClass kind, char c) { return (character_classes[static_cast<unsigned char>(c)] & kind) != 0; }
+bool is(CharacterClass kind, char c) {
+  return (character_classes[static_cast<unsigned char>(c)] & kind) != 0;
+}
 bool is_space(char c) { return is(space, c); }
 bool is_digit(char c) { return is(digit, c); }
 // Returns whether `c` ends a symbol, a keyword or a number.
 bool is_delimiter(char c) { return is(delimiter, c); }
 
 std::string shown(char c) {
-  return c >= ' ' && c <= '~' ? fmt::format("'{}'", c) : fmt::format("byte 0x{:02x}", static_cast<unsigned char>(c));
+  return c >= ' ' && c <= '~' ? fmt::format("'{}'", c)
+                              : fmt::format("byte 0x{:02x}", static_cast<unsigned char>(c));
 }
 
 void append_utf8(std::string& out, unsigned code) {
-  const auto byte = [&](unsigned bits) { out += static_cast<char>(static_cast<unsigned char>(bits)); };
+  const auto byte = [&](unsigned bits) {
+    out += static_cast<char>(static_cast<unsigned char>(bits));
+  };
   if (code < 0x80) {
     byte(code);
   } else if (code < 0x800) {
@@ -191,13 +199,15 @@ bool FormParser::json_value(Value& result) {
 
 // The items of a closed collection move from the stack into the arena.
 Value FormParser::finish(Kind kind, std::size_t first) {
-  const Value result = Value::items(arena_.copy(std::span<const Value>(open_).subspan(first)), kind);
+  const Value result =
+      Value::items(arena_.copy(std::span<const Value>(open_).subspan(first)), kind);
   open_.resize(first);
   return result;
 }
 
 bool FormParser::collection(Kind kind, char close, Value& result) {
-  if (++depth_ > max_depth) return fail(fmt::format("data nested more than {} levels deep", max_depth));
+  if (++depth_ > max_depth)
+    return fail(fmt::format("data nested more than {} levels deep", max_depth));
   const char* opening = at_++;
   const std::size_t first = open_.size();
 
@@ -212,7 +222,8 @@ bool FormParser::collection(Kind kind, char close, Value& result) {
     open_.push_back(item);
   }
 
-  if (kind == Kind::map && (open_.size() - first) % 2 != 0) return fail_at(opening, "a map has a key without a value");
+  if (kind == Kind::map && (open_.size() - first) % 2 != 0)
+    return fail_at(opening, "a map has a key without a value");
   ++at_;
   --depth_;
   result = finish(kind, first);
@@ -226,7 +237,8 @@ bool FormParser::json_separator(char close) {
 }
 
 bool FormParser::json_object(Value& result) {
-  if (++depth_ > max_depth) return fail(fmt::format("data nested more than {} levels deep", max_depth));
+  if (++depth_ > max_depth)
+    return fail(fmt::format("data nested more than {} levels deep", max_depth));
   ++at_;
   const std::size_t first = open_.size();
 
@@ -258,7 +270,8 @@ bool FormParser::text(Value& result) {
   for (;;) {
     while (at != end_ && !is(ends_text, *at)) ++at;
     if (at == end_ || *at == '"' || *at == '\\') break;
-    if (notation_ == Notation::json) return fail_at(at, "a control character inside a JSON text; is its closing quote missing?");
+    if (notation_ == Notation::json)
+      return fail_at(at, "a control character inside a JSON text; is its closing quote missing?");
     ++at;
   }
   if (at == end_) {
@@ -303,8 +316,8 @@ bool FormParser::check_utf8(const char* begin, const char* end) {
   const std::string_view bytes(begin, static_cast<std::size_t>(end - begin));
   const std::size_t good = utf8_prefix(bytes);
   if (good == bytes.size()) return true;
-  return fail_at(begin + good,
-                 fmt::format("byte {:#04x} is not UTF-8, as a JSON text has to be", static_cast<unsigned char>(bytes[good])));
+  return fail_at(begin + good, fmt::format("byte {:#04x} is not UTF-8, as a JSON text has to be",
+                                           static_cast<unsigned char>(bytes[good])));
 }
 
 bool FormParser::escape(std::string& out) {
@@ -329,7 +342,8 @@ bool FormParser::escape(std::string& out) {
     return true;
   }
 
-  if (notation_ == Notation::json) return fail(fmt::format("unknown escape: {} after a backslash", shown(at_[1])));
+  if (notation_ == Notation::json)
+    return fail(fmt::format("unknown escape: {} after a backslash", shown(at_[1])));
   out.append(at_, 2);  // A regular expression has its own escapes.
   at_ += 2;
   return true;
@@ -398,22 +412,26 @@ bool FormParser::number(Value& result) {
   }
 
   std::string_view digits = word;
-  if (notation_ == Notation::edn && (word.ends_with('N') || word.ends_with('M'))) digits.remove_suffix(1);
+  if (notation_ == Notation::edn && (word.ends_with('N') || word.ends_with('M')))
+    digits.remove_suffix(1);
   if (const auto whole = as_int64(digits); whole && !word.ends_with('M')) {
     result = Value::integer(*whole);
     return true;
   }
 
   // Clojure prints an object that it knows no notation for as #object[CLASS 0xADDRESS TEXT].
-  const bool is_address = notation_ == Notation::edn && digits.starts_with("0x") && digits.size() > 2 &&
-                          digits.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
+  const bool is_address =
+      notation_ == Notation::edn && digits.starts_with("0x") && digits.size() > 2 &&
+      digits.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
   if (is_address) {
     result = Value::text(word, Kind::number);
     return true;
   }
 
-  const std::string_view allowed = notation_ == Notation::edn ? "0123456789+-.eE/" : "0123456789+-.eE";
-  if (digits.find_first_not_of(allowed) != std::string_view::npos) return fail_at(first, fmt::format("{} is not a number", word));
+  const std::string_view allowed =
+      notation_ == Notation::edn ? "0123456789+-.eE/" : "0123456789+-.eE";
+  if (digits.find_first_not_of(allowed) != std::string_view::npos)
+    return fail_at(first, fmt::format("{} is not a number", word));
   result = Value::text(word, Kind::number);
   return true;
 }
@@ -445,7 +463,8 @@ bool FormParser::json_word(Value& result) {
   const char* first = at_;
   std::string_view word;
   if (!token(word)) return false;
-  if (word != "true" && word != "false" && word != "null") return fail_at(first, fmt::format("{} is not JSON", word));
+  if (word != "true" && word != "false" && word != "null")
+    return fail_at(first, fmt::format("{} is not JSON", word));
   result = word == "null" ? Value() : Value::boolean(word == "true");
   return true;
 }
@@ -473,7 +492,8 @@ bool FormParser::character(Value& result) {
   unsigned code = 0;
   if (word.size() == 5 && word[0] == 'u') {
     const auto [end, error] = std::from_chars(word.data() + 1, word.data() + 5, code, 16);
-    if (error != std::errc{} || end != word.data() + 5) return fail_at(first, "\\u needs four hexadecimal digits");
+    if (error != std::errc{} || end != word.data() + 5)
+      return fail_at(first, "\\u needs four hexadecimal digits");
     std::string out;
     append_utf8(out, code);
     result = Value::text(arena_.copy(out), Kind::character);

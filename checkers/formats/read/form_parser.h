@@ -1,9 +1,10 @@
 // FormParser: parses one value at a time from a window of text, as EDN or as JSON.
 //
-// The parser never waits and never reads past the window: a value that does not end inside it is `incomplete`, and the caller
-// comes back with a longer window. Depth is bounded, so that no input can exhaust the stack.
-// EDN: https://github.com/edn-format/edn, and what Clojure's printer adds to it: records (#jepsen.history.Op{...}), regular
-// expressions, metadata, ##NaN. JSON: RFC 8259.
+// The parser never waits and never reads past the window: a value that does not end inside it is
+// `incomplete`, and the caller comes back with a longer window. Depth is bounded, so that no input
+// can exhaust the stack.
+// EDN: https://github.com/edn-format/edn, and what Clojure's printer adds to it: records
+// (#jepsen.history.Op{...}), regular expressions, metadata, ##NaN. JSON: RFC 8259.
 #pragma once
 
 #include <cstddef>
@@ -44,7 +45,9 @@ class FormParser {
   const std::string& message() const { return message_; }
 
  private:
-  bool need(std::size_t count = 1) { return static_cast<std::size_t>(end_ - at_) >= count || lack(); }
+  bool need(std::size_t count = 1) {
+    return static_cast<std::size_t>(end_ - at_) >= count || lack();
+  }
   bool lack();
   bool fail(std::string message);
   bool fail_at(const char* position, std::string message);
@@ -69,7 +72,9 @@ class FormParser {
   bool symbol(Value& result);
   bool json_word(Value& result);
   Value finish(Kind kind, std::size_t first);
-  std::size_t position(const char* at) const { return static_cast<std::size_t>(at - begin_) - origin_; }
+  std::size_t position(const char* at) const {
+    return static_cast<std::size_t>(at - begin_) - origin_;
+  }
 
   const Notation notation_;
   Arena& arena_;

@@ -56,13 +56,15 @@ class JepsenLogReader final : public EventReader {
 
     Value type;
     TRY(read(type));
-    for (const EventType each : {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
+    for (const EventType each :
+         {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
       if (type.text() == to_string(each)) event.type = each;
     }
 
     Value f;
     TRY(read(f));
-    if (!f.is_name() && !f.is_nil()) return error(f, "expected the operation's name (:read, :write, ...) after its type");
+    if (!f.is_name() && !f.is_nil())
+      return error(f, "expected the operation's name (:read, :write, ...) after its type");
     event.f = f.text();
 
     // The text that a nemesis or an exception prints may not be valid data.
@@ -75,9 +77,11 @@ class JepsenLogReader final : public EventReader {
 
   // Reads the next value of the line. At the end of the line, the value stays nil.
   Result<> read(Value& value) {
-    if (parser_.skip() == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
+    if (parser_.skip() == FormParser::Status::malformed)
+      return input_.error(parser_.position(), parser_.message());
     if (parser_.at_end()) return {};
-    if (parser_.parse(value) != FormParser::Status::done) return input_.error(parser_.position(), parser_.message());
+    if (parser_.parse(value) != FormParser::Status::done)
+      return input_.error(parser_.position(), parser_.message());
     return {};
   }
 
@@ -90,6 +94,8 @@ class JepsenLogReader final : public EventReader {
 
 }  // namespace
 
-std::unique_ptr<EventReader> make_jepsen_log_reader(TextInput& input) { return std::make_unique<JepsenLogReader>(input); }
+std::unique_ptr<EventReader> make_jepsen_log_reader(TextInput& input) {
+  return std::make_unique<JepsenLogReader>(input);
+}
 
 }  // namespace faultline::formats

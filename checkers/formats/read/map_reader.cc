@@ -21,7 +21,8 @@ class MapReader final : public EventReader {
 
   Result<bool> next(Event& event) override {
     if (with_header_ && header_.is_nil()) TRY(read_header());
-    if (!any_ && notation_ == Notation::edn) initial_ = initial_values_in_comments(input_.window(), header_arena_);
+    if (!any_ && notation_ == Notation::edn)
+      initial_ = initial_values_in_comments(input_.window(), header_arena_);
     if (!TRY(next_form())) return false;
     TRY(read_event(event));
     return true;
@@ -44,7 +45,8 @@ class MapReader final : public EventReader {
     for (;;) {
       parser_.start(input_.window(), input_.complete());
       const FormParser::Status skipped = parser_.skip();
-      if (skipped == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
+      if (skipped == FormParser::Status::malformed)
+        return input_.error(parser_.position(), parser_.message());
 
       const bool nothing_left = skipped == FormParser::Status::done && parser_.at_end();
       if (nothing_left && input_.complete()) return end();
@@ -52,10 +54,12 @@ class MapReader final : public EventReader {
         input_.consume(parser_.position());
       } else if (skipped == FormParser::Status::done) {
         if (TRY(step_over_bracket())) continue;
-        if (after_history_) return input_.error(parser_.position(), "something follows the end of the history");
+        if (after_history_)
+          return input_.error(parser_.position(), "something follows the end of the history");
         const FormParser::Status parsed = parse_form();
         if (parsed == FormParser::Status::done) return true;
-        if (parsed == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
+        if (parsed == FormParser::Status::malformed)
+          return input_.error(parser_.position(), parser_.message());
       }
 
       arena_.clear();
@@ -73,8 +77,9 @@ class MapReader final : public EventReader {
 
   Result<bool> end() const {
     if (closing_ != 0 && !after_history_) {
-      return input_.error(parser_.position(),
-                          fmt::format("the file ends before the '{}' of the history; is it cut off?", closing_));
+      return input_.error(
+          parser_.position(),
+          fmt::format("the file ends before the '{}' of the history; is it cut off?", closing_));
     }
     return false;
   }
@@ -97,12 +102,15 @@ class MapReader final : public EventReader {
 
   Result<> read_header() {
     if (!TRY(next_form())) {
-      return input_.error(0, R"(the file is empty; the first line must be {"format":"faultline-history","version":1,...})");
+      return input_.error(
+          0,
+          R"(the file is empty; the first line must be {"format":"faultline-history","version":1,...})");
     }
     if (form_.find("format").text() != "faultline-history")
       return error(form_.find("format"), R"(expected "format":"faultline-history")");
     const Value version = form_.find("version");
-    if (!version.is_integer() || version.integer() != 1) return error(version, "expected \"version\":1");
+    if (!version.is_integer() || version.integer() != 1)
+      return error(version, "expected \"version\":1");
     header_ = header_arena_.deep_copy(form_);
     initial_ = header_.find("initial");
     return {};
@@ -121,16 +129,19 @@ class MapReader final : public EventReader {
     const std::span<const Value> entries = map.items();
     for (std::size_t i = 0; i < entries.size(); i += 2)
       TRY(read_field(entries[i].text(), entries[i], entries[i + 1], event, typed));
-    if (!typed) return error(form_, "\"type\" is missing: an event has one of invoke, ok, fail, info");
+    if (!typed)
+      return error(form_, "\"type\" is missing: an event has one of invoke, ok, fail, info");
     return {};
   }
 
   std::string_view map_hint() const {
-    return notation_ == Notation::edn ? "a map like {:process 0, :type :invoke, :f :read, :value nil}"
-                                      : R"(an object like {"process":0,"type":"invoke","f":"read","value":null})";
+    return notation_ == Notation::edn
+               ? "a map like {:process 0, :type :invoke, :f :read, :value nil}"
+               : R"(an object like {"process":0,"type":"invoke","f":"read","value":null})";
   }
 
-  Result<> read_field(std::string_view name, const Value& key, const Value& value, Event& event, bool& typed) {
+  Result<> read_field(std::string_view name, const Value& key, const Value& value, Event& event,
+                      bool& typed) {
     if (name == "type") {
       TRY(read_type(value, event));
       typed = true;
@@ -144,7 +155,8 @@ class MapReader final : public EventReader {
     } else if (name == "index") {
       TRY(read_index(value, event));
     } else if (name == "time") {
-      if (!value.is_integer() && !value.is_nil()) return error(value, "\"time\" must be an integer (nanoseconds)");
+      if (!value.is_integer() && !value.is_nil())
+        return error(value, "\"time\" must be an integer (nanoseconds)");
       if (value.is_integer()) event.time = value.integer();
     } else if (name == "key") {
       event.key = value;
@@ -157,7 +169,8 @@ class MapReader final : public EventReader {
   }
 
   Result<> read_type(const Value& value, Event& event) const {
-    for (const EventType type : {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
+    for (const EventType type :
+         {EventType::invoke, EventType::ok, EventType::fail, EventType::info}) {
       if (value.is_name() && value.text() == to_string(type)) {
         event.type = type;
         return {};
@@ -176,7 +189,8 @@ class MapReader final : public EventReader {
     } else if (value.is_name()) {
       event.client = false;
     } else if (!value.is_nil()) {
-      return error(value, "\"process\" must be an integer, or a name for a process that is not a client");
+      return error(value,
+                   "\"process\" must be an integer, or a name for a process that is not a client");
     }
     return {};
   }
@@ -201,13 +215,15 @@ class MapReader final : public EventReader {
   std::string index_problem(std::int64_t index) const {
     if (index == first_index_ || index >= run_begin_) {
       return fmt::format(
-          "index {} is used twice, so the indices do not order all events: does each process count its own? Remove "
-          "them if the lines are in the order of time; else give each process a file with times, and --merge these",
+          "index {} is used twice, so the indices do not order all events: does each process count "
+          "its own? Remove them if the lines are in the order of time; else give each process a "
+          "file with times, and --merge these",
           index);
     }
     return fmt::format(
-        "index {} comes after index {}; the lines must be in the order in which the events happened. An index tells "
-        "that order only if all processes share one counter; if each counts its own, remove the indices",
+        "index {} comes after index {}; the lines must be in the order in which the events "
+        "happened. An index tells that order only if all processes share one counter; if each "
+        "counts its own, remove the indices",
         index, last_index_);
   }
 
@@ -220,9 +236,9 @@ class MapReader final : public EventReader {
   Value header_;
   Value initial_;
   Value form_;
-  std::size_t form_at_ = 0;  // The start position of the current form in the window.
+  std::size_t form_at_ = 0;   // The start position of the current form in the window.
   std::size_t form_end_ = 0;  // The end position of the current form in the window.
-  char closing_ = 0;  // The closing bracket of the history, or 0 if there is none.
+  char closing_ = 0;          // The closing bracket of the history, or 0 if there is none.
   bool after_history_ = false;
   bool any_ = false;  // Whether any event has been read.
   std::optional<std::int64_t> first_index_;

@@ -5,11 +5,11 @@
 // sorted by time. At equal times calls come before returns, as in Porcupine: such operations
 // overlap. The content of Input and Output depends on the program that wrote the file. This reader
 // understands the fields of Porcupine's own models and similar ones:
-//   Input   "op" (or "Op", "type", "kind", "f"): a name, or Porcupine's numbers (with a "key": 0 get, 1 put, 2 append; with
-//           "arg1": 0 read, 1 write, 2 cas) or booleans (true reads a register, false writes it); "key"; "value" or "arg1",
-//           "arg2"
-//   Output  the value itself, or an object with "value"; "exists":false is nil; "ok":false is a cas that met another value;
-//           "unknown":true is an operation of unknown outcome
+//   Input   "op" (or "Op", "type", "kind", "f"): a name, or Porcupine's numbers (with a "key": 0
+//           get, 1 put, 2 append; with "arg1": 0 read, 1 write, 2 cas) or booleans (true reads a
+//           register, false writes it); "key"; "value" or "arg1", "arg2"
+//   Output  the value itself, or an object with "value"; "exists":false is nil; "ok":false is a cas
+//           that met another value; "unknown":true is an operation of unknown outcome
 // If Return is absent, null or the largest integer, the operation never returned.
 #include <fmt/format.h>
 
@@ -44,7 +44,8 @@ struct TimedEvent {
 };
 
 bool same_letters(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
+  return std::ranges::equal(
+      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
 // Returns the first field that matches one of `names`, ignoring case.
@@ -76,7 +77,9 @@ class PorcupineReader final : public EventReader {
     return true;
   }
 
-  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(position_, message); }
+  Error error(const Value& /*where*/, std::string_view message) const override {
+    return input_.error(position_, message);
+  }
 
  private:
   Result<> load() {
@@ -103,14 +106,16 @@ class PorcupineReader final : public EventReader {
         if (status == FormParser::Status::done) return true;
       }
 
-      if (status == FormParser::Status::malformed) return input_.error(parser_.position(), parser_.message());
+      if (status == FormParser::Status::malformed)
+        return input_.error(parser_.position(), parser_.message());
       if (input_.complete()) return false;
       TRY(input_.grow());
     }
   }
 
   Result<> add() {
-    if (!form_.is_map()) return bad("expected an operation: an object with ClientId, Input, Call, Output and Return");
+    if (!form_.is_map())
+      return bad("expected an operation: an object with ClientId, Input, Call, Output and Return");
     TimedOperation operation;
     operation.position = position_;
     operation.call = TRY(time(form_, "Call", std::nullopt));
@@ -135,7 +140,8 @@ class PorcupineReader final : public EventReader {
       event->value = kept_.deep_copy(event->value);
     }
 
-    if (operations_.size() == std::numeric_limits<std::uint32_t>::max()) return bad("too many operations");
+    if (operations_.size() == std::numeric_limits<std::uint32_t>::max())
+      return bad("too many operations");
     operations_.push_back(operation);
     input_.consume(parser_.position());
     arena_.clear();
@@ -144,7 +150,8 @@ class PorcupineReader final : public EventReader {
 
   Error bad(std::string_view message) const { return input_.error(position_, message); }
 
-  Result<std::int64_t> time(const Value& map, std::string_view name, std::optional<std::int64_t> absent) const {
+  Result<std::int64_t> time(const Value& map, std::string_view name,
+                            std::optional<std::int64_t> absent) const {
     const Value* value = find_any(map, {name});
     if (value != nullptr && value->is_integer()) return value->integer();
     if ((value == nullptr || value->is_nil()) && absent) return *absent;
@@ -153,7 +160,8 @@ class PorcupineReader final : public EventReader {
 
   Result<std::int64_t> client() const {
     const std::int64_t id = TRY(time(form_, "ClientId", 0));
-    if (id < std::numeric_limits<std::int32_t>::min() || id > std::numeric_limits<std::int32_t>::max()) {
+    if (id < std::numeric_limits<std::int32_t>::min() ||
+        id > std::numeric_limits<std::int32_t>::max()) {
       return bad("\"ClientId\" must be an integer of 32 bits");
     }
     return id;
@@ -163,8 +171,8 @@ class PorcupineReader final : public EventReader {
     event.type = EventType::invoke;
     if (input.contains("Type") && (input.contains("Txn") || input.contains("Range"))) {
       return bad(
-          "this is a request of etcd's robustness tests; they ask for revisions and leases over all keys at once, and there is "
-          "no model of that here");
+          "this is a request of etcd's robustness tests; they ask for revisions and leases over "
+          "all keys at once, and there is no model of that here");
     }
 
     const Value* key = find_any(input, {"key"});
@@ -199,15 +207,16 @@ class PorcupineReader final : public EventReader {
     }
     if (op.kind() == Kind::text) return op.text();
     return bad(
-        "the \"op\" of an \"Input\" must be a name (\"get\", \"put\", ...), a boolean, or 0 to 2 beside a \"key\" or an "
-        "\"arg1\"");
+        "the \"op\" of an \"Input\" must be a name (\"get\", \"put\", ...), a boolean, or 0 to 2 "
+        "beside a \"key\" or an \"arg1\"");
   }
 
   // All operations of a Go program share one output type, so the output of a write contains a
   // meaningless number or string.
   static bool is_filler(const Event& completion) {
-    constexpr std::array<std::string_view, 14> writes{"write", "w",     "put", "set",    "append", "send",   "enqueue",
-                                                      "push",  "offer", "add", "insert", "remove", "delete", "init"};
+    constexpr std::array<std::string_view, 14> writes{
+        "write", "w",     "put", "set",    "append", "send",   "enqueue",
+        "push",  "offer", "add", "insert", "remove", "delete", "init"};
     return (completion.value.is_integer() || completion.value.is_name()) &&
            std::ranges::find(writes, completion.f) != writes.end();
   }
@@ -243,7 +252,7 @@ class PorcupineReader final : public EventReader {
 
   TextInput& input_;
   Arena arena_;  // The memory for the operation that is being read.
-  Arena kept_;  // The memory for the values that are kept from all operations.
+  Arena kept_;   // The memory for the values that are kept from all operations.
   FormParser parser_;
   Value form_;
   TextPosition position_;
@@ -257,6 +266,8 @@ class PorcupineReader final : public EventReader {
 
 }  // namespace
 
-std::unique_ptr<EventReader> make_porcupine_reader(TextInput& input) { return std::make_unique<PorcupineReader>(input); }
+std::unique_ptr<EventReader> make_porcupine_reader(TextInput& input) {
+  return std::make_unique<PorcupineReader>(input);
+}
 
 }  // namespace faultline::formats

@@ -3,7 +3,8 @@
 //
 // The lines of a transaction are adjacent. In Plume, transaction -1 means "aborted", and each such
 // write is a separate transaction.
-// A transaction becomes one event {f txn, value [[r key value] [w key value] ...]}, a completion without an invocation.
+// A transaction becomes one event {f txn, value [[r key value] [w key value] ...]}, a completion
+// without an invocation.
 #include <fmt/format.h>
 
 #include <limits>
@@ -35,15 +36,17 @@ class SessionReader final : public EventReader {
       if (!line) break;
       if (line->text.find_first_not_of(" \t\r") != std::string_view::npos) {
         const auto operation = parse_session_line(line->text);
-        if (!operation) return input_.error(0, "expected r(key,value,session,txn) or w(key,value,session,txn), all integers");
+        if (!operation)
+          return input_.error(
+              0, "expected r(key,value,session,txn) or w(key,value,session,txn), all integers");
         if (operations_.empty()) {
           position_ = input_.position(0);
           first = *operation;
         } else if (operation->transaction != first.transaction || first.transaction == aborted) {
           break;
         } else if (operation->session != first.session) {
-          return input_.error(0, fmt::format("transaction {} is in two sessions, {} and {}", first.transaction, first.session,
-                                             operation->session));
+          return input_.error(0, fmt::format("transaction {} is in two sessions, {} and {}",
+                                             first.transaction, first.session, operation->session));
         }
         add(*operation);
       }
@@ -59,23 +62,26 @@ class SessionReader final : public EventReader {
     return true;
   }
 
-  Error error(const Value& /*where*/, std::string_view message) const override { return input_.error(position_, message); }
+  Error error(const Value& /*where*/, std::string_view message) const override {
+    return input_.error(position_, message);
+  }
 
  private:
   void add(const SessionOperation& operation) {
-    const Value parts[] = {Value::keyword(operation.write ? "w" : "r"), Value::integer(operation.key),
-                           Value::integer(operation.value)};
+    const Value parts[] = {Value::keyword(operation.write ? "w" : "r"),
+                           Value::integer(operation.key), Value::integer(operation.value)};
     operations_.push_back(Value::items(arena_.copy(std::span<const Value>(parts))));
   }
 
   Result<> check(const SessionOperation& first) {
-    if (first.session < std::numeric_limits<std::int32_t>::min() || first.session > std::numeric_limits<std::int32_t>::max()) {
+    if (first.session < std::numeric_limits<std::int32_t>::min() ||
+        first.session > std::numeric_limits<std::int32_t>::max()) {
       return input_.error(position_, "the session must be an integer of 32 bits");
     }
     if (first.transaction != aborted && !seen_.insert(first.transaction).second) {
-      return input_.error(
-          position_, fmt::format("transaction {} goes on after another one began; put its lines together (sort -s -t, -k4,4)",
-                              first.transaction));
+      return input_.error(position_, fmt::format("transaction {} goes on after another one began; "
+                                                 "put its lines together (sort -s -t, -k4,4)",
+                                                 first.transaction));
     }
     return {};
   }
@@ -89,6 +95,8 @@ class SessionReader final : public EventReader {
 
 }  // namespace
 
-std::unique_ptr<EventReader> make_session_reader(TextInput& input) { return std::make_unique<SessionReader>(input); }
+std::unique_ptr<EventReader> make_session_reader(TextInput& input) {
+  return std::make_unique<SessionReader>(input);
+}
 
 }  // namespace faultline::formats

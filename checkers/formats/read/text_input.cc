@@ -27,7 +27,8 @@ void TextInput::forget_consumed() {
 Result<> TextInput::grow() {
   ENSURE(!complete_);
   if (window_.size() >= max_form_bytes) {
-    return error(0, fmt::format("this event is longer than the limit of {} MiB", max_form_bytes >> 20));
+    return error(
+        0, fmt::format("this event is longer than the limit of {} MiB", max_form_bytes >> 20));
   }
   const std::size_t kept = window_.size();
   if (passed_ > 0) forget_consumed();
@@ -49,15 +50,18 @@ void TextInput::consume(std::size_t count) {
 }
 
 TextPosition TextInput::position(std::size_t offset) const {
-  const std::string_view before(window_.data() - passed_, passed_ + std::min(offset, window_.size()));
+  const std::string_view before(window_.data() - passed_,
+                                passed_ + std::min(offset, window_.size()));
   const std::size_t last = before.rfind('\n');
   const auto ends = static_cast<std::uint64_t>(std::count(before.begin(), before.end(), '\n'));
-  const std::uint64_t column = last == std::string_view::npos ? column_ + before.size() : before.size() - last - 1;
+  const std::uint64_t column =
+      last == std::string_view::npos ? column_ + before.size() : before.size() - last - 1;
   return {.line = lines_ + ends + 1, .column = column + 1};
 }
 
 Error TextInput::error(TextPosition position, std::string_view message) const {
-  return {Errc::malformed, fmt::format("{}:{}:{}: {}", name_, position.line, position.column, message)};
+  return {Errc::malformed,
+          fmt::format("{}:{}:{}: {}", name_, position.line, position.column, message)};
 }
 
 }  // namespace faultline::formats

@@ -34,8 +34,10 @@ struct TextPosition {
 class TextInput {
  public:
   /// `text` is not copied.
-  TextInput(std::string_view text, std::string name) : name_(std::move(name)), window_(text), complete_(true) {}
-  TextInput(ChunkSource source, std::string name) : name_(std::move(name)), source_(std::move(source)) {}
+  TextInput(std::string_view text, std::string name)
+      : name_(std::move(name)), window_(text), complete_(true) {}
+  TextInput(ChunkSource source, std::string name)
+      : name_(std::move(name)), source_(std::move(source)) {}
   TextInput(const TextInput&) = delete;
   TextInput& operator=(const TextInput&) = delete;
 
@@ -61,19 +63,23 @@ class TextInput {
   TextPosition position(std::size_t offset) const;
   /// Returns an error with the text "name:line:column: message".
   Error error(TextPosition position, std::string_view message) const;
-  Error error(std::size_t offset, std::string_view message) const { return error(position(offset), message); }
+  Error error(std::size_t offset, std::string_view message) const {
+    return error(position(offset), message);
+  }
 
  private:
   void forget_consumed();
 
   const std::string name_;
   ChunkSource source_;
-  std::vector<char> buffer_;  // When the input comes from a source, this buffer holds the consumed bytes followed by the window.
+  /// When the input comes from a source, this buffer holds the consumed bytes followed by the
+  /// window.
+  std::vector<char> buffer_;
   std::string_view window_;
   bool complete_ = false;
   std::uint64_t consumed_ = 0;
-  std::size_t passed_ = 0;  // The number of consumed bytes that still precede the window.
-  std::uint64_t lines_ = 0;  // The number of newlines in the discarded bytes.
+  std::size_t passed_ = 0;    // The number of consumed bytes that still precede the window.
+  std::uint64_t lines_ = 0;   // The number of newlines in the discarded bytes.
   std::uint64_t column_ = 0;  // The number of discarded bytes after the last discarded newline.
 };
 

@@ -15,13 +15,15 @@ void EventWriter::leave_out(std::string_view what) {
 Result<> EventWriter::lose(std::string_view what, const Value& where, const EventReader& reader) {
   if (!options_.lossy) {
     return reader.error(where,
-                        fmt::format("the format {} cannot express {}; --lossy leaves this out", to_string(format_), what));
+                        fmt::format("the format {} cannot express {}; --lossy leaves this out",
+                                    to_string(format_), what));
   }
   leave_out(what);
   return {};
 }
 
-Error EventWriter::refuse(std::string_view what, const Value& where, const EventReader& reader) const {
+Error EventWriter::refuse(std::string_view what, const Value& where,
+                          const EventReader& reader) const {
   return reader.error(where, fmt::format("the format {} {}", to_string(format_), what));
 }
 
@@ -36,19 +38,23 @@ void EventWriter::flush() {
 }
 
 bool has_keyed_values(const Workload& workload) {
-  return workload.kind == WorkloadKind::model && (workload.model == Model::register_ || workload.model == Model::kv);
+  return workload.kind == WorkloadKind::model &&
+         (workload.model == Model::register_ || workload.model == Model::kv);
 }
 
 Target keyed_target(const Event& event, const Workload& workload) {
   if (!has_keyed_values(workload)) return {event.key, event.value, false};
-  const bool pair = workload.model == Model::register_ && (event.f == "cas" || event.f.starts_with("compare-and-"));
+  const bool pair = workload.model == Model::register_ &&
+                    (event.f == "cas" || event.f.starts_with("compare-and-"));
   return target_of(event, pair);
 }
 
-Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options, TextSink sink) {
+Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options,
+                                                 TextSink sink) {
   const auto no_such = [&](std::string_view why) {
-    return Error(Errc::unsupported, fmt::format("a history of {} cannot be written as {}, which {}", to_string(options.workload),
-                                                to_string(format), why));
+    return Error(Errc::unsupported,
+                 fmt::format("a history of {} cannot be written as {}, which {}",
+                             to_string(options.workload), to_string(format), why));
   };
 
   const WorkloadKind kind = options.workload.kind;
@@ -62,7 +68,8 @@ Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptio
       if (options.workload.model == Model::znodes) return no_such("has no errors by name");
       return make_porcupine_writer(options, std::move(sink));
     case Format::sessions:
-      if (kind != WorkloadKind::rw_register) return no_such("has transactions that read and write registers");
+      if (kind != WorkloadKind::rw_register)
+        return no_such("has transactions that read and write registers");
       return make_session_writer(options, std::move(sink));
   }
   return no_such("is not known");

@@ -39,13 +39,15 @@ class EventWriter {
   /// Writes the event that `reader` has just read. Errors: the format cannot express the event; the
   /// error has its position.
   virtual Result<> add(const Event& event, const EventReader& reader) = 0;
-  /// Writes what is left. Nothing may follow. Errors: the format cannot express the history as a whole.
+  /// Writes what is left. Nothing may follow. Errors: the format cannot express the history as a
+  /// whole.
   virtual Result<> finish() = 0;
 
   const LeftOut& left_out() const { return left_out_; }
 
  protected:
-  EventWriter(Format format, WriteOptions options, TextSink sink) : options_(options), format_(format), sink_(std::move(sink)) {}
+  EventWriter(Format format, WriteOptions options, TextSink sink)
+      : options_(options), format_(format), sink_(std::move(sink)) {}
 
   /// Counts `what` as left out, because the format never has it.
   void leave_out(std::string_view what);
@@ -73,6 +75,7 @@ class EventWriter {
 /// Use write_history for our own.
 ///
 /// Errors: unsupported: the format has no such histories at all.
-Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options, TextSink sink);
+Result<std::unique_ptr<EventWriter>> make_writer(Format format, const WriteOptions& options,
+                                                 TextSink sink);
 
 }  // namespace faultline::formats

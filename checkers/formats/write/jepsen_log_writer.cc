@@ -13,11 +13,13 @@ namespace faultline::formats {
 
 namespace {
 
-constexpr std::array<std::string_view, 9> known_fields{"index", "time", "process", "type", "f", "value", "error", "key", "op"};
+constexpr std::array<std::string_view, 9> known_fields{"index", "time",  "process", "type", "f",
+                                                       "value", "error", "key",     "op"};
 
 class JepsenLogWriter final : public EventWriter {
  public:
-  JepsenLogWriter(const WriteOptions& options, TextSink sink) : EventWriter(Format::jepsen_log, options, std::move(sink)) {}
+  JepsenLogWriter(const WriteOptions& options, TextSink sink)
+      : EventWriter(Format::jepsen_log, options, std::move(sink)) {}
 
   Result<> add(const Event& event, const EventReader& reader) override {
     TRY(check(event, reader));
@@ -54,10 +56,12 @@ class JepsenLogWriter final : public EventWriter {
     if (event.type != EventType::invoke) {
       busy_.erase(*event.process);
     } else if (!busy_.insert(*event.process).second) {
-      return refuse("can only have one operation of a process under way", event.fields.find("process"), reader);
+      return refuse("can only have one operation of a process under way",
+                    event.fields.find("process"), reader);
     }
 
-    if (!event.key.is_nil() && !has_keyed_values(options_.workload)) TRY(lose("the name of an object", event.key, reader));
+    if (!event.key.is_nil() && !has_keyed_values(options_.workload))
+      TRY(lose("the name of an object", event.key, reader));
     const std::span<const Value> entries = event.fields.items();
     for (std::size_t i = 0; i + 1 < entries.size(); i += 2) {
       const std::string_view name = entries[i].text();

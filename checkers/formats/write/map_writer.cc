@@ -15,7 +15,8 @@ namespace faultline::formats {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> own_fields{"index", "time", "process", "type", "f", "value", "error"};
+constexpr std::array<std::string_view, 7> own_fields{"index", "time",  "process", "type",
+                                                     "f",     "value", "error"};
 
 // Returns whether every EDN reader would parse a colon followed by `text` as one keyword.
 bool is_keyword_text(std::string_view text) {
@@ -23,7 +24,9 @@ bool is_keyword_text(std::string_view text) {
   const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
   const auto digit = [](char c) { return c >= '0' && c <= '9'; };
   return !text.empty() && letter(text.front()) && text.find('/') == std::string_view::npos &&
-         std::ranges::all_of(text, [&](char c) { return letter(c) || digit(c) || marks.find(c) != std::string_view::npos; });
+         std::ranges::all_of(text, [&](char c) {
+           return letter(c) || digit(c) || marks.find(c) != std::string_view::npos;
+         });
 }
 
 class MapWriter final : public EventWriter {
@@ -71,7 +74,9 @@ class MapWriter final : public EventWriter {
   }
 
  private:
-  Value keyword(std::string_view text) const { return edn_ && is_keyword_text(text) ? Value::keyword(text) : Value::text(text); }
+  Value keyword(std::string_view text) const {
+    return edn_ && is_keyword_text(text) ? Value::keyword(text) : Value::text(text);
+  }
   void add(std::string_view name, const Value& value) {
     entries_.push_back(keyword(name));
     entries_.push_back(value);
@@ -96,7 +101,8 @@ class MapWriter final : public EventWriter {
     if (!value.is_sequence() || options_.workload.kind == WorkloadKind::model) return value;
     std::vector<Value> items(value.items().begin(), value.items().end());
     for (Value& item : items) {
-      if (!item.is_sequence() || item.items().empty() || item.items().front().kind() != Kind::text) continue;
+      if (!item.is_sequence() || item.items().empty() || item.items().front().kind() != Kind::text)
+        continue;
       std::vector<Value> parts(item.items().begin(), item.items().end());
       parts.front() = keyword(parts.front().text());
       item = Value::items(arena_.copy(parts), item.kind());
@@ -129,7 +135,8 @@ class MapWriter final : public EventWriter {
 
 }  // namespace
 
-std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& options, TextSink sink) {
+std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& options,
+                                             TextSink sink) {
   return std::make_unique<MapWriter>(format, options, std::move(sink));
 }
 

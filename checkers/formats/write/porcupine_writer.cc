@@ -21,15 +21,18 @@ namespace {
 class PorcupineWriter final : public EventWriter {
  public:
   PorcupineWriter(const WriteOptions& options, TextSink sink)
-      : EventWriter(Format::porcupine, options, std::move(sink)), checked_(options.workload.model) {}
+      : EventWriter(Format::porcupine, options, std::move(sink)),
+        checked_(options.workload.model) {}
 
   Result<> add(const Event& event, const EventReader& reader) override {
     if (!event.client) {
       leave_out("events of faults");
       return {};
     }
-    const std::int64_t now = std::max(clock_ + 1, event.time.value_or(std::numeric_limits<std::int64_t>::min()));
-    if (now == std::numeric_limits<std::int64_t>::max()) return refuse("needs times below the largest integer", Value(), reader);
+    const std::int64_t now =
+        std::max(clock_ + 1, event.time.value_or(std::numeric_limits<std::int64_t>::min()));
+    if (now == std::numeric_limits<std::int64_t>::max())
+      return refuse("needs times below the largest integer", Value(), reader);
     clock_ = now;
     TRY(event.type == EventType::invoke ? begin(event, reader) : end(event, reader));
     return checked_.add(event, reader);
@@ -50,7 +53,8 @@ class PorcupineWriter final : public EventWriter {
   };
 
   bool is_cas(const Event& event) const {
-    return options_.workload.model == Model::register_ && (event.f == "cas" || event.f.starts_with("compare-and-"));
+    return options_.workload.model == Model::register_ &&
+           (event.f == "cas" || event.f.starts_with("compare-and-"));
   }
 
   Result<> begin(const Event& event, const EventReader& reader) {
@@ -58,7 +62,8 @@ class PorcupineWriter final : public EventWriter {
     TRY(pairing_.open(event, number, reader));
     const Target target = keyed_target(event, options_.workload);
     const bool reads = event.f == "read" || event.f == "get";
-    if (reads && !target.value.is_nil()) return refuse("has no value in the invocation of a read", target.value, reader);
+    if (reads && !target.value.is_nil())
+      return refuse("has no value in the invocation of a read", target.value, reader);
 
     Open open{pairing_.process_of(event, number), clock_, "{\"op\":", target.keyed};
     append_json_text(is_cas(event) ? "cas" : event.f, open.input);
@@ -88,7 +93,8 @@ class PorcupineWriter final : public EventWriter {
       std::string output;
       const Value value = found->second.keyed ? target_of(event, false).value : event.value;
       if (is_cas(event)) {
-        output = value.kind() == Kind::boolean && !value.is_true() ? R"({"ok":false})" : R"({"ok":true})";
+        output = value.kind() == Kind::boolean && !value.is_true() ? R"({"ok":false})"
+                                                                   : R"({"ok":true})";
       } else if (!value.is_nil()) {
         append_field("value", value, output);
         output.front() = '{';
@@ -111,17 +117,20 @@ class PorcupineWriter final : public EventWriter {
   }
 
   void write(const Open& open, std::string_view output, std::optional<std::int64_t> returned) {
-    text_ +=
-        "{\"ClientId\":" + std::to_string(open.client) + ",\"Input\":" + open.input + ",\"Call\":" + std::to_string(open.call);
+    text_ += "{\"ClientId\":" + std::to_string(open.client) + ",\"Input\":" + open.input +
+             ",\"Call\":" + std::to_string(open.call);
     text_ += ",\"Output\":";
     text_ += output.empty() ? "null" : output;
     text_ += ",\"Return\":" + (returned ? std::to_string(*returned) : std::string("null")) + "}";
     end_line();
   }
 
-  OperationConverter checked_;  // This converter rejects a response that differs from its request. Porcupine's format would hide the difference.
+  // This converter rejects a response that differs from its request. Porcupine's format would hide
+  // the difference.
+  OperationConverter checked_;
   Pairing pairing_;
-  std::map<std::uint32_t, Open> open_;  // The operations that are in progress or have an unknown outcome.
+  // The operations that are in progress or have an unknown outcome.
+  std::map<std::uint32_t, Open> open_;
   std::uint32_t operations_ = 0;
   std::int64_t clock_ = -1;
 };

@@ -24,7 +24,8 @@ namespace {
 
 class SessionWriter final : public EventWriter {
  public:
-  SessionWriter(const WriteOptions& options, TextSink sink) : EventWriter(Format::sessions, options, std::move(sink)) {}
+  SessionWriter(const WriteOptions& options, TextSink sink)
+      : EventWriter(Format::sessions, options, std::move(sink)) {}
 
   Result<> add(const Event& event, const EventReader& reader) override {
     if (!event.client) {
@@ -40,7 +41,8 @@ class SessionWriter final : public EventWriter {
     if (!invoked) writes_of_[*event.process] = TRY(writes(event, reader));
     const auto open = writes_of_.extract(*event.process);
     if (open.empty())
-      return refuse("needs a transaction to end in the process that began it", event.fields.find("process"), reader);
+      return refuse("needs a transaction to end in the process that began it",
+                    event.fields.find("process"), reader);
 
     const Writes& known = open.mapped();
     if (event.type == EventType::ok) return commit(event, reader);
@@ -53,15 +55,18 @@ class SessionWriter final : public EventWriter {
 
   Result<> finish() override {
     if (std::ranges::any_of(writes_of_, [](const auto& open) { return !open.second.empty(); }))
-      return Error(Errc::unsupported, "the format sessions cannot express a transaction that never ended and writes");
+      return Error(Errc::unsupported,
+                   "the format sessions cannot express a transaction that never ended and writes");
     for (const auto& [key, zero] : zeros_) {
-      if (zero.written && zero.nothing_read) return about_zero(key, "is written as 0 and was read before it had a value");
-      if (!zero.written && zero.read) return about_zero(key, "was read as 0, which was never written");
+      if (zero.written && zero.nothing_read)
+        return about_zero(key, "is written as 0 and was read before it had a value");
+      if (!zero.written && zero.read)
+        return about_zero(key, "was read as 0, which was never written");
     }
     if (verdict_needs_time()) {
-      return Error(
-          Errc::unsupported,
-          "the format sessions cannot express real time, and a verdict on this history depends on it; --lossy leaves this out");
+      return Error(Errc::unsupported,
+                   "the format sessions cannot express real time, and a verdict on this history "
+                   "depends on it; --lossy leaves this out");
     }
     flush();
     return {};
@@ -89,24 +94,29 @@ class SessionWriter final : public EventWriter {
       history.has_realtime = timed;
       return check_level(history, options).verdict.outcome;
     };
-    const auto differs = [&](ConsistencyLevel level) { return outcome(level, true) != outcome(level, false); };
-    return differs(ConsistencyLevel::strict_serializable) || differs(ConsistencyLevel::strong_snapshot_isolation);
+    const auto differs = [&](ConsistencyLevel level) {
+      return outcome(level, true) != outcome(level, false);
+    };
+    return differs(ConsistencyLevel::strict_serializable) ||
+           differs(ConsistencyLevel::strong_snapshot_isolation);
   }
 
   Error about_zero(std::int64_t key, std::string_view what) const {
-    return Error(Errc::unsupported,
-                 "the format sessions takes 0 for the initial value, but key " + std::to_string(key) + " " + std::string(what));
+    return Error(Errc::unsupported, "the format sessions takes 0 for the initial value, but key " +
+                                        std::to_string(key) + " " + std::string(what));
   }
 
   Result<> begin(const Event& event, const EventReader& reader) {
     TRY(pairing_.open(event, 0, reader));
     leave_out("invocations");
     if (writes_of_.emplace(*event.process, TRY(writes(event, reader))).second) return {};
-    return refuse("can only have one transaction of a process under way", event.fields.find("process"), reader);
+    return refuse("can only have one transaction of a process under way",
+                  event.fields.find("process"), reader);
   }
 
   static bool is_write(const Value& mop) {
-    return !mop.items().empty() && (mop.items()[0].text() == "w" || mop.items()[0].text() == "write");
+    return !mop.items().empty() &&
+           (mop.items()[0].text() == "w" || mop.items()[0].text() == "write");
   }
 
   // Returns the writes that a transaction intends to make.
@@ -119,7 +129,8 @@ class SessionWriter final : public EventWriter {
   }
 
   // Returns the key and the value of a write, or of a read that returned a value.
-  Result<std::pair<std::int64_t, std::int64_t>> numbers(const Value& mop, const EventReader& reader) const {
+  Result<std::pair<std::int64_t, std::int64_t>> numbers(const Value& mop,
+                                                        const EventReader& reader) const {
     const std::span<const Value> parts = mop.items();
     if (parts.size() == 3 && parts[1].is_integer() && parts[2].is_integer())
       return std::pair(parts[1].integer(), parts[2].integer());
@@ -128,7 +139,8 @@ class SessionWriter final : public EventWriter {
 
   Result<> commit(const Event& event, const EventReader& reader) {
     if (!event.value.is_sequence())
-      return reader.error(event.value, "the value of a transaction must be a vector of micro-operations");
+      return reader.error(event.value,
+                          "the value of a transaction must be a vector of micro-operations");
 
     for (const Value& mop : event.value.items()) {
       const std::span<const Value> parts = mop.items();
@@ -151,14 +163,16 @@ class SessionWriter final : public EventWriter {
     return {};
   }
 
-  void write_line(std::string_view function, std::int64_t key, std::int64_t value, std::int32_t session,
-                  std::int64_t transaction) {
+  void write_line(std::string_view function, std::int64_t key, std::int64_t value,
+                  std::int32_t session, std::int64_t transaction) {
     if (value == 0 && function == "w") zeros_[key].written = true;
-    fmt::format_to(std::back_inserter(text_), "{}({},{},{},{})", function, key, value, session, transaction);
+    fmt::format_to(std::back_inserter(text_), "{}({},{},{},{})", function, key, value, session,
+                   transaction);
     end_line();
   }
 
-  TransactionConverter whole_{false};  // The history including its times. It stays empty if the conversion may be lossy.
+  // The history including its times. It stays empty if the conversion may be lossy.
+  TransactionConverter whole_{false};
   Pairing pairing_;
   std::map<std::int32_t, Writes> writes_of_;  // The writes of each process's running transaction.
   std::map<std::int64_t, Zero> zeros_;

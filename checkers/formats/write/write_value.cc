@@ -175,7 +175,8 @@ std::string to_edn(const Value& value) {
 
 std::string to_canonical_edn(const Value& value) {
   const std::span<const Value> items = value.items();
-  if (value.kind() == Kind::tagged) return fmt::format("#{} {}", items[0].text(), to_canonical_edn(items[1]));
+  if (value.kind() == Kind::tagged)
+    return fmt::format("#{} {}", items[0].text(), to_canonical_edn(items[1]));
   if (!value.is_collection() && !value.is_map()) return to_edn(value);
   std::vector<std::string> parts;
   for (std::size_t i = 0; i < items.size(); ++i) {

@@ -9,7 +9,8 @@
 namespace faultline::formats {
 
 /// Writes events as EDN maps or JSON objects, one per line. Our own format starts with a header.
-std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& options, TextSink sink);
+std::unique_ptr<EventWriter> make_map_writer(Format format, const WriteOptions& options,
+                                             TextSink sink);
 /// Writes events in the format of Jepsen's history.txt.
 std::unique_ptr<EventWriter> make_jepsen_log_writer(const WriteOptions& options, TextSink sink);
 /// Writes whole operations, each with a call time and a return time.

@@ -18,13 +18,15 @@ constexpr Duration longest_transaction = 61min;  // That is beyond transaction.m
 /// input, such as the request for one large batch.
 bool needs_later_input(const FaultSpec& fault, const Observation& baseline) {
   return std::ranges::any_of(baseline.moments, [&](const auto& moment) {
-    return moment.first.first == fault.when && moment.second.front().at >= baseline.first_part_ended.value_or(no_deadline);
+    return moment.first.first == fault.when &&
+           moment.second.front().at >= baseline.first_part_ended.value_or(no_deadline);
   });
 }
 
 }  // namespace
 
-Application::Application(ApplicationContext& context, const Program& program, std::vector<InputRecord> input, Observation& seen,
+Application::Application(ApplicationContext& context, const Program& program,
+                         std::vector<InputRecord> input, Observation& seen,
                          const Observation* baseline)
     : context_(context),
       run_(context.run),
@@ -39,12 +41,14 @@ Application::Application(ApplicationContext& context, const Program& program, st
   limits_.stall = std::max(limits_.stall, run_.scenario.liveness_bound);
   if (baseline != nullptr) {
     seen.timing = baseline->timing;
-    seen.timing.waits_for_faults =
-        std::ranges::none_of(run_.scenario.faults, [&](const FaultSpec& fault) { return needs_later_input(fault, *baseline); });
+    seen.timing.waits_for_faults = std::ranges::none_of(
+        run_.scenario.faults,
+        [&](const FaultSpec& fault) { return needs_later_input(fault, *baseline); });
   }
 
   for (const InputRecord& one : input_) {
-    const bool is_always_refused = baseline != nullptr && baseline->refused_requests.contains(one.number);
+    const bool is_always_refused =
+        baseline != nullptr && baseline->refused_requests.contains(one.number);
     if (!is_topic(one.record.topic) && !is_always_refused) context.unconfirmed.insert(one.number);
   }
   for (const std::string& output : outputs_of(program)) {
@@ -54,9 +58,11 @@ Application::Application(ApplicationContext& context, const Program& program, st
   for (const std::string& name : program.nodes()) add_instance(name);
   const std::string suffix = is_first_ ? "" : "." + program.name;
   feeder_ = run_.add_node("input" + suffix, [this](Env& env) { feed(env); });
-  if (!topics_.empty()) topic_reader_ = run_.add_node("output" + suffix, [this](Env& env) { read_topics(env); });
+  if (!topics_.empty())
+    topic_reader_ = run_.add_node("output" + suffix, [this](Env& env) { read_topics(env); });
   if (!row_outputs_.empty())
-    row_reader_ = run_.add_node("query" + suffix, [this](Env& env) { have_rows_changed_ = read_all_rows(env); });
+    row_reader_ = run_.add_node("query" + suffix,
+                                [this](Env& env) { have_rows_changed_ = read_all_rows(env); });
 }
 
 void Application::check(const Result<>& done) {
@@ -79,58 +85,68 @@ std::optional<Error> Application::failure() const {
 
 void Application::add_instance(const std::string& name) {
   using sim::process::Machine;
-  const Result<sim::process::MachineOptions> options = context_.surroundings.machine_for(program_, name);
+  const Result<sim::process::MachineOptions> options =
+      context_.surroundings.machine_for(program_, name);
   if (!options) {
     run_.add_node(name, [](Env&) {});
     return check(options.error());
   }
 
-  const auto take_line = [this](const ProgramNode& node, sim::process::Output output, std::string_view line) {
+  const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
+                                std::string_view line) {
     // Python's Antithesis SDK and the JVM print notices about our variables.
-    const bool is_notice =
-        line.find(assertions_file) != std::string_view::npos || line.starts_with("Picked up JAVA_TOOL_OPTIONS");
+    const bool is_notice = line.find(assertions_file) != std::string_view::npos ||
+                           line.starts_with("Picked up JAVA_TOOL_OPTIONS");
     if (!is_notice) on_line(node, output, line);
     return is_notice;
   };
-  const ProgramHooks hooks{.make_machine = program_.real_time ? Machine::in_real_time : Machine::supervised,
-                           .around_process = [this, name](Env& env, const auto& run) { return run_process(env, name, run); },
-                           .take_line = take_line,
-                           .has_work_left = [this] { return has_work_left(); },
-                           .starts = &seen_.starts,
-                           .secrets = secrets_of(run_.scenario),
-                           .subjects = {about_program()}};
+  const ProgramHooks hooks{
+      .make_machine = program_.real_time ? Machine::in_real_time : Machine::supervised,
+      .around_process = [this, name](Env& env,
+                                     const auto& run) { return run_process(env, name, run); },
+      .take_line = take_line,
+      .has_work_left = [this] { return has_work_left(); },
+      .starts = &seen_.starts,
+      .secrets = secrets_of(run_.scenario),
+      .subjects = {about_program()}};
 
   Machine* machine = instances_.emplace_back(run_, program_, *options, hooks).machine();
   if (machine != nullptr && program_.real_time)
     run_.world.add_node("pace", {"pace"}, [machine](Env& env) { machine->keep_pace(env); });
 }
 
-Result<sim::process::Exit> Application::run_process(Env& env, const std::string& node, const ProgramHooks::RunProcess& run) {
+Result<sim::process::Exit> Application::run_process(Env& env, const std::string& node,
+                                                    const ProgramHooks::RunProcess& run) {
   // Go's SDK empties the file at its start.
   take_assertions(*std::ranges::find(instances_, node, &ProgramNode::name));
 
   Interceptor interceptor(env, run_, seen_, context_.network.last_reached);
   RequestProxy brokers(interceptor, context_.network.lasting_faults);
   Gateway gateway(env, program_.tls ? context_.surroundings.certificates() : nullptr);
-  const auto network = std::make_shared<ApplicationNetwork>(interceptor, brokers, gateway, context_.surroundings, program_);
+  const auto network = std::make_shared<ApplicationNetwork>(interceptor, brokers, gateway,
+                                                            context_.surroundings, program_);
   networks_[node] = network;
 
   Env intercepted = with_network(env, *network);
   return run(intercepted);
 }
 
-void Application::on_line(const ProgramNode& node, sim::process::Output output, std::string_view line) {
-  if (seen_.written.size() + seen_.confirmed.size() >= output_records_max) return check(too_much_output());
+void Application::on_line(const ProgramNode& node, sim::process::Output output,
+                          std::string_view line) {
+  if (seen_.written.size() + seen_.confirmed.size() >= output_records_max)
+    return check(too_much_output());
 
   if (std::optional<std::string> id = seen_.identity.confirmed_by(line))
     seen_.confirmed.emplace(networks_.at(node.name()).lock()->interceptor().start, *std::move(id));
-  if (output == sim::process::Output::standard && std::ranges::count(program_.writes, standard_output) > 0)
+  if (output == sim::process::Output::standard &&
+      std::ranges::count(program_.writes, standard_output) > 0)
     seen_.add_written({"", "", std::string(line), now()});
 }
 
 void Application::take_assertions(const ProgramNode& node) {
   const std::string lines = node.machine()->take_file(assertions_file, assertions_bytes_max);
-  if (lines.size() == assertions_bytes_max) check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
+  if (lines.size() == assertions_bytes_max)
+    check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
   read_assertions(seen_.identity.secrets().masked(lines), seen_.assertions);
 }
 
@@ -178,14 +194,17 @@ void Application::feed(Env& env) {
   RequestSender sender(env, run_, context_.surroundings, instances_, seen_);
   FeederHooks hooks;
   hooks.send_request = [&](const InputRecord& input) -> Result<> {
-    const bool may_be_refused = baseline_ == nullptr || baseline_->refused_requests.contains(input.number);
-    if (TRY(sender.send(input, may_be_refused, &input == &input_.back()))) context_.unconfirmed.erase(input.number);
+    const bool may_be_refused =
+        baseline_ == nullptr || baseline_->refused_requests.contains(input.number);
+    if (TRY(sender.send(input, may_be_refused, &input == &input_.back())))
+      context_.unconfirmed.erase(input.number);
     return {};
   };
   hooks.on_written = [this](const std::string& channel, const FedRecord& record) {
     for (Application& other : context_.all) other.take_input(channel, record, this);
   };
-  for (const Application& other : context_.all) hooks.readers.emplace_back(&other.program_, &other.seen_);
+  for (const Application& other : context_.all)
+    hooks.readers.emplace_back(&other.program_, &other.seen_);
 
   const Result<> fed = feed_input(env, run_, program_, input_, seen_, hooks);
   check(fed);
@@ -197,7 +216,8 @@ void Application::feed(Env& env) {
 /// application wrote the record.
 void Application::take_input(const std::string& channel, FedRecord record, const Application* fed) {
   const bool is_relayed = fed != nullptr && has_input_ && program_.reads.empty();
-  const bool is_read = record.partition.empty() ? fed == this : std::ranges::count(program_.reads, channel) > 0;
+  const bool is_read =
+      record.partition.empty() ? fed == this : std::ranges::count(program_.reads, channel) > 0;
   if (fed != nullptr && input_.empty()) seen_.first_part_ended = fed->seen_.first_part_ended;
   if (!is_read && !is_relayed) return;
 
@@ -209,12 +229,14 @@ void Application::take_input(const std::string& channel, FedRecord record, const
 void Application::read_topics(Env& env) {
   const auto on_record = [this](const client::ConsumerRecord& record) {
     const std::string value(client::text_of(record.value));
-    seen_.add_written({record.partition.topic, std::string(client::text_of(record.key)), value, now()});
+    seen_.add_written(
+        {record.partition.topic, std::string(client::text_of(record.key)), value, now()});
     if (context_.all.size() == 1) return;
 
     const FedRecord input{to_string(record.partition), record.offset, value, now(),
                           seen_.identity.input_ids().distinct_in(value)};
-    for (Application& other : context_.all) other.take_input(record.partition.topic, input, nullptr);
+    for (Application& other : context_.all)
+      other.take_input(record.partition.topic, input, nullptr);
   };
   read_output(env, run_, topics_, seen_, on_record, output_complete_at_);
 }
@@ -225,18 +247,21 @@ bool Application::read_all_rows(Env& env) {
   seen_.unreadable_output.reset();
 
   for (const std::string& output : row_outputs_) {
-    Result<std::vector<WrittenRecord>> rows = read_rows(env, run_, context_.surroundings, instances_.front(), output);
+    Result<std::vector<WrittenRecord>> rows =
+        read_rows(env, run_, context_.surroundings, instances_.front(), output);
     if (!rows) seen_.unreadable_output = rows.error();
     if (!rows) continue;
 
     const bool has_keys = program_.guarantee == checkers::Guarantee::last_value &&
                           context_.surroundings.peer_named(IoChannel(output).prefix) == nullptr;
     if (has_keys && baseline_ != nullptr) adopt_serial_numbers(*rows, baseline_->written, output);
-    const std::optional<std::string> repeated = has_keys ? join_rows_of_one_key(*rows) : std::nullopt;
+    const std::optional<std::string> repeated =
+        has_keys ? join_rows_of_one_key(*rows) : std::nullopt;
     if (repeated && context_.is_baseline) {
-      seen_.unreadable_output = Error(Errc::invalid_argument, "with last-value the first column is the key, but '" + output +
-                                                                  "' has several rows for " + quoted_bytes(*repeated) +
-                                                                  ". Join the parts of the key into one column");
+      seen_.unreadable_output = Error(
+          Errc::invalid_argument, "with last-value the first column is the key, but '" + output +
+                                      "' has several rows for " + quoted_bytes(*repeated) +
+                                      ". Join the parts of the key into one column");
     }
 
     estimate_times(*rows, seen_, previous_read);
@@ -250,7 +275,8 @@ bool Application::read_rows_once() {
 
   have_rows_changed_.reset();
   run_.world.restart(row_reader_, Duration{});
-  run_.wait_until([this] { return have_rows_changed_ && !run_.world.is_running(row_reader_); }, no_deadline);
+  run_.wait_until([this] { return have_rows_changed_ && !run_.world.is_running(row_reader_); },
+                  no_deadline);
   return *have_rows_changed_;
 }
 
@@ -266,18 +292,22 @@ void Application::prepare() {
   }
 
   run_.world.restart(feeder_, Duration{});
-  run_.wait_until([this] { return seen_.is_input_prepared || context_.has_failed(); }, after(now(), input_preparation_time));
+  run_.wait_until([this] { return seen_.is_input_prepared || context_.has_failed(); },
+                  after(now(), input_preparation_time));
   if (!topics_.empty()) run_.world.restart(topic_reader_, Duration{});
 }
 
 void Application::tick(bool can_serve) {
   for (const Nemesis::InForce& fault : run_.faults_in_force()) {
-    if (fault.kind == FaultKind::partition || fault.kind == FaultKind::no_leader) seen_.was_cut_off = true;
+    if (fault.kind == FaultKind::partition || fault.kind == FaultKind::no_leader)
+      seen_.was_cut_off = true;
   }
   for (const ProgramStart& start : seen_.starts) {
-    if (!can_serve && start.terminated && !start.ended) seen_.disrupted_stops.insert(*start.terminated);
+    if (!can_serve && start.terminated && !start.ended)
+      seen_.disrupted_stops.insert(*start.terminated);
   }
-  progress_.tick(now(), can_serve && std::ranges::none_of(instances_, &ProgramNode::is_kept_down), has_work());
+  progress_.tick(now(), can_serve && std::ranges::none_of(instances_, &ProgramNode::is_kept_down),
+                 has_work());
 }
 
 void Application::heal() {
@@ -285,7 +315,8 @@ void Application::heal() {
   for (const ProgramNode& node : instances_) {
     if (const std::shared_ptr<ApplicationNetwork> network = networks_[node.name()].lock())
       network->interceptor().cancel_waiting_faults();
-    if (std::exchange(names_hidden_until_[node.name()], Time{}) >= now()) check(node.machine()->set_resolvable(true));
+    if (std::exchange(names_hidden_until_[node.name()], Time{}) >= now())
+      check(node.machine()->set_resolvable(true));
   }
 }
 
@@ -300,7 +331,8 @@ void Application::settle() {
   has_consumed_input_ = progress_.has_consumed_input();
 
   const bool is_active = now() - last_activity() < limits_.send / 2 && !has_finished();
-  seen_.was_cut_short = is_active && progress_.standstill(now()) >= limits_.stall && !is_lasting_producer();
+  seen_.was_cut_short =
+      is_active && progress_.standstill(now()) >= limits_.stall && !is_lasting_producer();
 }
 
 // A command may ask the program itself for its output, so the last read comes before the removal.

@@ -1,4 +1,5 @@
-// Application: one application in a run. It has the instances, and the nodes that write its input and read its output.
+// Application: one application in a run. It has the instances, and the nodes that write its input
+// and read its output.
 //
 // application.cc implements the phases. application_done.cc gathers the inputs for the decisions in
 // completion.h.
@@ -31,9 +32,10 @@ struct ApplicationContext {
 
 class Application {
  public:
-  /// Adds the nodes. `baseline` is nullptr in the first run without faults. Requires: the arguments outlive the world's run.
-  Application(ApplicationContext& context, const Program& program, std::vector<InputRecord> input, Observation& seen,
-              const Observation* baseline);
+  /// Adds the nodes. `baseline` is nullptr in the first run without faults. Requires: the arguments
+  /// outlive the world's run.
+  Application(ApplicationContext& context, const Program& program, std::vector<InputRecord> input,
+              Observation& seen, const Observation* baseline);
   Application(const Application&) = delete;
   Application& operator=(const Application&) = delete;
 
@@ -47,7 +49,8 @@ class Application {
   /// Must be called ten times a second. `can_serve` says whether the brokers and the servers could
   /// serve the program.
   void tick(bool can_serve);
-  /// Carries out `stop`, `wipe` and the faults of programs. Returns: whether `node` is one of the instances.
+  /// Carries out `stop`, `wipe` and the faults of programs. Returns: whether `node` is one of the
+  /// instances.
   bool on_fault(const FaultSpec& fault, const std::string& node);
 
   bool delays_message() const;
@@ -62,7 +65,8 @@ class Application {
   void check(const Result<>& done);
 
   void add_instance(const std::string& name);
-  Result<sim::process::Exit> run_process(Env& env, const std::string& node, const ProgramHooks::RunProcess& run);
+  Result<sim::process::Exit> run_process(Env& env, const std::string& node,
+                                         const ProgramHooks::RunProcess& run);
   void on_line(const ProgramNode& node, sim::process::Output output, std::string_view line);
   void take_assertions(const ProgramNode& node);
   void hide_names(const ProgramNode& node, Duration length);
@@ -70,7 +74,8 @@ class Application {
   void feed(Env& env);
   void take_input(const std::string& channel, FedRecord record, const Application* fed);
   void read_topics(Env& env);
-  /// Reads the queries and commands once, and runs the world meanwhile. Returns: whether their rows have changed.
+  /// Reads the queries and commands once, and runs the world meanwhile. Returns: whether their rows
+  /// have changed.
   bool read_rows_once();
   bool read_all_rows(Env& env);
 

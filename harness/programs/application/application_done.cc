@@ -36,36 +36,45 @@ bool is_still_writing(const Observation& seen, Time now) {
 
 /// A running process may retry an unacknowledged write at any time.
 bool has_unanswered_write(const Observation& seen) {
-  const auto is_running = [&](const FailedSend& send) { return !seen.starts[send.exchange->start].ended; };
+  const auto is_running = [&](const FailedSend& send) {
+    return !seen.starts[send.exchange->start].ended;
+  };
   if (std::ranges::any_of(unacknowledged_sends(seen), is_running)) return true;
 
   // If a consumer commits offsets, these offsets already show that its calls have finished.
   const auto has_failed = [&](const ServerCall& call) {
     return !call.inputs.empty() && (!call.responded || !call.error.empty());
   };
-  const bool is_restarted = std::ranges::any_of(seen.starts, [](const ProgramStart& start) { return start.ended.has_value(); });
-  return seen.wire.committed.empty() && !seen.calls.empty() && (is_restarted || std::ranges::any_of(seen.calls, has_failed));
+  const bool is_restarted = std::ranges::any_of(
+      seen.starts, [](const ProgramStart& start) { return start.ended.has_value(); });
+  return seen.wire.committed.empty() && !seen.calls.empty() &&
+         (is_restarted || std::ranges::any_of(seen.calls, has_failed));
 }
 
 }  // namespace
 
-bool Application::has_finished() const { return std::ranges::all_of(instances_, &ProgramNode::has_finished); }
+bool Application::has_finished() const {
+  return std::ranges::all_of(instances_, &ProgramNode::has_finished);
+}
 
 bool Application::is_output_read() const {
   return topics_.empty() ||
-         output_complete_at_ > std::max({now() - 1500ms, last_activity(), context_.health.leaders_unsure_until()});
+         output_complete_at_ >
+             std::max({now() - 1500ms, last_activity(), context_.health.leaders_unsure_until()});
 }
 
 void Application::poll_rows() {
   if (!seen_.input_ended || now() < rows_read_at_ + rows_interval_) return;
 
   const bool has_changed = read_rows_once();
-  rows_interval_ = std::clamp(has_changed ? rows_interval_ / 2 : rows_interval_ * 2, rows_interval_min, rows_interval_max);
+  rows_interval_ = std::clamp(has_changed ? rows_interval_ / 2 : rows_interval_ * 2,
+                              rows_interval_min, rows_interval_max);
 }
 
 /// Returns whether the program is a producer that has `confirms` and does not exit.
 bool Application::is_lasting_producer() const {
-  return !has_input_ && !program_.confirms.empty() && (baseline_ == nullptr || !baseline_->has_finished);
+  return !has_input_ && !program_.confirms.empty() &&
+         (baseline_ == nullptr || !baseline_->has_finished);
 }
 
 /// Returns whether to restart a consumer that has exited with status 0, as a Kubernetes Deployment
@@ -99,16 +108,21 @@ bool Application::has_all_output() {
   if (baseline_ == nullptr) return false;
   context_.update_excuses();
 
-  const bool counts_records = program_.confirms.empty() && program_.guarantee != checkers::Guarantee::last_value;
-  if (counts_records && seen_.excuses == Excuses() && seen_.output.size() < baseline_->output.size()) return false;
+  const bool counts_records =
+      program_.confirms.empty() && program_.guarantee != checkers::Guarantee::last_value;
+  if (counts_records && seen_.excuses == Excuses() &&
+      seen_.output.size() < baseline_->output.size())
+    return false;
   if (seen_.confirmed.size() < baseline_->confirmed.size()) return false;
 
   // The second fault-free run cannot compare its output yet, because the harness does not know
   // which parts change from run to run.
-  if (counts_records && context_.is_baseline && baseline_->identity.comparisons.empty()) return true;
+  if (counts_records && context_.is_baseline && baseline_->identity.comparisons.empty())
+    return true;
 
-  const std::vector<std::size_t> state{seen_.output.size(), seen_.output_revision, seen_.confirmed.size(),
-                                       seen_.excuses.inputs.size(), seen_.excuses.dead_letters};
+  const std::vector<std::size_t> state{seen_.output.size(), seen_.output_revision,
+                                       seen_.confirmed.size(), seen_.excuses.inputs.size(),
+                                       seen_.excuses.dead_letters};
   if (std::exchange(state_compared_, state) == state) return had_all_output_;
 
   const checkers::OutputDifference difference = difference_of(program_, seen_, *baseline_);
@@ -127,9 +141,12 @@ Time Application::last_activity() const {
 /// Repeats the check only after a new request. A program that also reads its own topic may find any
 /// record in that topic.
 bool Application::may_hold_records() {
-  if (baseline_ == nullptr) return !program_.real_time || seen_.output.empty() || !progress_.has_committed_input();
+  if (baseline_ == nullptr)
+    return !program_.real_time || seen_.output.empty() || !progress_.has_committed_input();
   if (now() - last_activity() < limits_.retry || !program_.confirms.empty()) return true;
-  if (std::exchange(exchanges_examined_, seen_.wire.exchanges.size()) == seen_.wire.exchanges.size()) return may_hold_records_;
+  if (std::exchange(exchanges_examined_, seen_.wire.exchanges.size()) ==
+      seen_.wire.exchanges.size())
+    return may_hold_records_;
 
   const auto is_of_input = [&](const auto& entry) {
     return std::ranges::count(program_.reads, topic_in(entry.first.second)) > 0;
@@ -138,7 +155,8 @@ bool Application::may_hold_records() {
   const auto is_held = [&](std::size_t index) { return may_be_held(seen_, expected[index]); };
   const std::vector<std::size_t> missing = difference_of(program_, seen_, *baseline_).lost;
   may_hold_records_ = missing.empty() || missing.size() > records_examined_max ||
-                      !std::ranges::all_of(seen_.wire.positions, is_of_input) || std::ranges::any_of(missing, is_held);
+                      !std::ranges::all_of(seen_.wire.positions, is_of_input) ||
+                      std::ranges::any_of(missing, is_held);
   return may_hold_records_;
 }
 
@@ -146,7 +164,8 @@ ProgramStatus Application::program_status() {
   // A producer has no input. It counts as having consumed everything once it has exited, or at any
   // time if it also keeps running in the fault-free run.
   const bool must_end = !has_input_ && baseline_ != nullptr && baseline_->has_finished;
-  const bool forbids_surplus = context_.is_baseline || program_.guarantee != checkers::Guarantee::at_least_once;
+  const bool forbids_surplus =
+      context_.is_baseline || program_.guarantee != checkers::Guarantee::at_least_once;
   return {.has_finished = has_finished(),
           .has_input_ended = seen_.input_ended.has_value(),
           .has_consumed_input = !must_end && progress_.has_consumed_input(),
@@ -160,23 +179,29 @@ ProgramStatus Application::program_status() {
 
 bool Application::crashes_again_and_again() const {
   const Time since = seen_.output.empty() ? seen_.began : progress_.last_progress();
-  const auto is_recent_crash = [&](const ProgramStart& start) { return start.has_crashed() && start.began >= since; };
+  const auto is_recent_crash = [&](const ProgramStart& start) {
+    return start.has_crashed() && start.began >= since;
+  };
   return std::ranges::count_if(seen_.starts, is_recent_crash) >= crashes_max * program_.count;
 }
 
 Completion Application::await_completion() {
   while (!context_.has_failed()) {
     if (context_.is_baseline && crashes_again_and_again()) return Completion::stalled;
-    if (context_.is_baseline && seen_.requests_failed_in_row >= failed_requests_max) return Completion::stalled;
+    if (context_.is_baseline && seen_.requests_failed_in_row >= failed_requests_max)
+      return Completion::stalled;
     if (is_fed_ && !seen_.input_ended) seen_.input_ended = now();
     poll_rows();
 
     const ProgramStatus status = program_status();
     const Completion completion = completion_of(status, limits_);
     // An open transaction may still add to the output. The audit reads to the end in any case.
-    const bool may_end = status.has_finished || status.standstill >= limits_.stall || is_output_read();
-    const bool fails_each_request = seen_.requests_failed_in_row >= failed_requests_of_stall && status.standstill >= 1min;
-    if (completion != Completion::working && may_end) return fails_each_request ? Completion::stalled : completion;
+    const bool may_end =
+        status.has_finished || status.standstill >= limits_.stall || is_output_read();
+    const bool fails_each_request =
+        seen_.requests_failed_in_row >= failed_requests_of_stall && status.standstill >= 1min;
+    if (completion != Completion::working && may_end)
+      return fails_each_request ? Completion::stalled : completion;
     run_.world.run_for(completion_interval);
   }
   return Completion::done;
@@ -186,17 +211,20 @@ Completion Application::await_completion() {
 /// by then.
 Completion Application::watch_lasting_producer() {
   const std::size_t confirmed_before = seen_.confirmed.size();
-  run_.wait_until([this] { return context_.has_failed() || has_finished(); }, after(now(), endless_producer_time));
+  run_.wait_until([this] { return context_.has_failed() || has_finished(); },
+                  after(now(), endless_producer_time));
   if (baseline_ == nullptr) {
     const auto has_shown_enough = [this] {
-      return context_.has_failed() || has_finished() || seen_.confirmed.size() >= endless_confirmations;
+      return context_.has_failed() || has_finished() ||
+             seen_.confirmed.size() >= endless_confirmations;
     };
     run_.wait_until(has_shown_enough, after(now(), limits_.send));
     seen_.is_endless = !has_finished() && is_still_writing(seen_, now());
     return Completion::done;
   }
 
-  // If the producer has a fixed number of records, the harness waits until the timeouts of its sends have passed.
+  // If the producer has a fixed number of records, the harness waits until the timeouts of its
+  // sends have passed.
   const auto goes_on = [&] {
     if (context_.has_failed() || has_finished()) return true;
     if (baseline_->is_endless) return seen_.confirmed.size() > confirmed_before;

@@ -20,22 +20,29 @@ void check_error_code(const std::string& path, const FaultParameters& fault, Pro
   const RequestProbes* aim = probes_named(fault.when);
   if (const RequestKind* kind = kind_with_probe(fault.when); kind != nullptr && aim == nullptr) {
     const int status = fault.error.empty() ? 503 : integer_value<int>(fault.error).value_or(0);
-    if (!is_http(*kind)) problems.add(path + ".when", "only a request to a broker or over HTTP can get an error response");
-    if (status < 400 || status > 599) problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
+    if (!is_http(*kind))
+      problems.add(path + ".when",
+                   "only a request to a broker or over HTTP can get an error response");
+    if (status < 400 || status > 599)
+      problems.add(path + ".error", "expected a status of HTTP from 400 to 599");
     return;
   }
 
   std::vector<std::string_view> known;
   for (const InjectedError& error : injected_errors()) {
     const bool is_of_request = aim == nullptr || aim->api == error.api;
-    if (is_of_request && std::ranges::count(known, to_string(error.code)) == 0) known.push_back(to_string(error.code));
+    if (is_of_request && std::ranges::count(known, to_string(error.code)) == 0)
+      known.push_back(to_string(error.code));
   }
 
   if (!fault.error.empty() && std::ranges::count(known, fault.error) == 0)
-    problems.add(path + ".error", unknown_word(aim == nullptr ? "error code" : "error code of this request", fault.error, known));
+    problems.add(path + ".error",
+                 unknown_word(aim == nullptr ? "error code" : "error code of this request",
+                              fault.error, known));
 }
 
-void check_topic(const std::string& path, const FaultParameters& fault, const Scenario& scenario, Problems& problems) {
+void check_topic(const std::string& path, const FaultParameters& fault, const Scenario& scenario,
+                 Problems& problems) {
   std::vector<std::string_view> known;
   for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
   if (!fault.topic.empty() && std::ranges::count(known, fault.topic) == 0)
@@ -43,7 +50,8 @@ void check_topic(const std::string& path, const FaultParameters& fault, const Sc
 }
 
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
-  const auto check = [&](const std::string& path, const FaultParameters& fault, std::optional<FaultKind> kind) {
+  const auto check = [&](const std::string& path, const FaultParameters& fault,
+                         std::optional<FaultKind> kind) {
     if (kind == FaultKind::error_response) check_error_code(path, fault, problems);
     if (kind == FaultKind::no_leader) check_topic(path, fault, scenario, problems);
     if (kind == FaultKind::unresolved_names && applications_of(scenario).front()->real_time)
@@ -51,7 +59,8 @@ void check_faults_of_program(const Scenario& scenario, Problems& problems) {
   };
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     check(item_path("fault", i), scenario.faults[i], scenario.faults[i].kind);
-  for (const auto& [name, family] : scenario.chaos.families) check(path_below("chaos", name), family, family_kind(name, family));
+  for (const auto& [name, family] : scenario.chaos.families)
+    check(path_below("chaos", name), family, family_kind(name, family));
 }
 
 class ProgramChecker {
@@ -64,7 +73,8 @@ class ProgramChecker {
         problems_(problems) {}
 
   void check() {
-    require(program_.role() != Role::final, "role", "with applications, a command in `writes` reads what is left");
+    require(program_.role() != Role::final, "role",
+            "with applications, a command in `writes` reads what is left");
     check_addresses("addresses", program_.addresses);
     check_addresses("broker_addresses", program_.broker_addresses);
     for (const auto& [name, value] : program_.exports) check_template("exports", value.text);
@@ -89,23 +99,28 @@ class ProgramChecker {
   void check_addresses(std::string_view key, const std::vector<std::string>& addresses) {
     for (const std::string& address : addresses) {
       const Result<Endpoint> parsed = parse_endpoint(address);
-      require(parsed && parse_url("tcp://" + address), key, "expected HOST:PORT, got '" + address + "'");
+      require(parsed && parse_url("tcp://" + address), key,
+              "expected HOST:PORT, got '" + address + "'");
     }
   }
 
   void check_template(std::string_view key, const std::string& text) {
-    const Result<std::string> filled = fill_template(text, program_, "node-0", template_names(all_, program_));
+    const Result<std::string> filled =
+        fill_template(text, program_, "node-0", template_names(all_, program_));
     if (!filled) require(false, key, filled.error().detail);
   }
 
   void check_server() {
     require(ApplicationKeys(program_) == ApplicationKeys(), "role",
-            "a program without `reads` or `writes` is a server; an application needs one of them, or role = \"client\"");
+            "a program without `reads` or `writes` is a server; an application needs one of them, "
+            "or role = \"client\"");
     check_template("query", program_.query);
     check_template("script", program_.script);
-    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses", "only an HTTP peer has responses");
+    require(program_.responses.empty() || program_.built_in == BuiltIn::http, "responses",
+            "only an HTTP peer has responses");
     for (const std::string& rule : program_.responses)
-      require(parse_response_rule(rule).has_value(), "responses", "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
+      require(parse_response_rule(rule).has_value(), "responses",
+              "expected METHOD /PATH STATUS [BODY], got '" + rule + "'");
     if (program_.built_in == BuiltIn::none)
       return check_program(program_, true, template_names(all_, program_), path_, problems_);
 
@@ -116,14 +131,18 @@ class ProgramChecker {
   }
 
   void check_application() {
-    require(!program_.command.empty() && !program_.command.front().empty(), "command", "expected a program and its arguments");
-    require(program_.init.empty() && program_.ready == Readiness() && program_.built_in == BuiltIn::none, "role",
-            "only a server has `init`, `ready` and `built_in`");
+    require(!program_.command.empty() && !program_.command.front().empty(), "command",
+            "expected a program and its arguments");
+    require(program_.init.empty() && program_.ready == Readiness() &&
+                program_.built_in == BuiltIn::none,
+            "role", "only a server has `init`, `ready` and `built_in`");
     require(program_.setup.empty() || all_.size() > 1, "setup",
-            "this option prepares the servers of --with. Files for the program can be made before the test");
+            "this option prepares the servers of --with. Files for the program can be made before "
+            "the test");
     require(program_.tls || program_.tls_ca.empty(), "tls_ca", "this setting needs tls = true");
 
-    require(program_.input.empty() || !program_.reads.empty(), "input", "the program reads no topic that could receive this input");
+    require(program_.input.empty() || !program_.reads.empty(), "input",
+            "the program reads no topic that could receive this input");
     require(program_.input_template.empty() || !program_.reads.empty(), "input_template",
             "the program reads nothing that could receive this input");
     require(program_.input.empty() || program_.input_template.empty(), "input_template",
@@ -133,25 +152,35 @@ class ProgramChecker {
     require(!program_.input_gaps || takes_irregular_input(scenario_), "input_gaps",
             "this setting needs one application, which reads only topics");
 
-    const bool is_alone = all_.size() == 1 && !program_.tls && !program_.login && program_.broker_addresses.empty();
-    require(!program_.real_time || is_alone, "real_time", "real time offers only the brokers, without TLS and at localhost:9092");
-    const bool has_other_promise = program_.guarantee == checkers::Guarantee::last_value || !program_.confirms.empty();
-    require(program_.dead_letter.empty() || !has_other_promise, "dead_letter", "this cannot be combined with last-value or confirmations");
+    const bool is_alone =
+        all_.size() == 1 && !program_.tls && !program_.login && program_.broker_addresses.empty();
+    require(!program_.real_time || is_alone, "real_time",
+            "real time offers only the brokers, without TLS and at localhost:9092");
+    const bool has_other_promise =
+        program_.guarantee == checkers::Guarantee::last_value || !program_.confirms.empty();
+    require(program_.dead_letter.empty() || !has_other_promise, "dead_letter",
+            "this cannot be combined with last-value or confirmations");
   }
 
   void check_channel(std::string_view key, const std::string& item) {
     const IoChannel channel(item);
     const bool is_input = key == "reads";
-    if (channel.kind == IoChannel::Kind::printed) return require(key == "writes" && !item.empty(), key, "expected a topic");
+    if (channel.kind == IoChannel::Kind::printed)
+      return require(key == "writes" && !item.empty(), key, "expected a topic");
     if (channel.kind == IoChannel::Kind::topic) return check_topic_channel(key, item);
 
     require(!program_.real_time, key, "in real time there are only topics and printed lines");
     require(program_.confirms.empty(), "confirms", "this works only with topics");
-    const auto has_last_values = [](const Program& one) { return one.guarantee == checkers::Guarantee::last_value; };
+    const auto has_last_values = [](const Program& one) {
+      return one.guarantee == checkers::Guarantee::last_value;
+    };
     if (channel.kind == IoChannel::Kind::http) {
-      require(is_input, key, "name the calls of a peer as NAME:METHOD /PATH, after --with http://NAME:PORT");
-      require(parse_url(channel.text) && channel.text.starts_with("http:"), key, "expected http://HOST:PORT/PATH");
-      require(program_.input_time != Duration{}, "input_time", "no request can be sent before the program starts");
+      require(is_input, key,
+              "name the calls of a peer as NAME:METHOD /PATH, after --with http://NAME:PORT");
+      require(parse_url(channel.text) && channel.text.starts_with("http:"), key,
+              "expected http://HOST:PORT/PATH");
+      require(program_.input_time != Duration{}, "input_time",
+              "no request can be sent before the program starts");
       return require(std::ranges::none_of(all_, has_last_values), "guarantee",
                      "a request may fail, so the last values are not known");
     }
@@ -166,7 +195,9 @@ class ProgramChecker {
     for (const Program& other : all_) {
       if (other.role() == Role::server) known.push_back(other.name);
     }
-    if (server == nullptr) return require(false, key, unknown_word("server", channel.prefix, known) + " (--with adds one)");
+    if (server == nullptr)
+      return require(false, key,
+                     unknown_word("server", channel.prefix, known) + " (--with adds one)");
     require(!server->query.empty(), key, "'" + server->name + "' has no `query`; use sh:COMMAND");
   }
 
@@ -176,7 +207,8 @@ class ProgramChecker {
     require(std::ranges::count(topics, topic) > 0, key, unknown_word("topic", topic, topics));
     if (key == "reads") return;
 
-    require(std::ranges::count(program_.reads, topic) == 0, key, "'" + topic + "' is also read, so its records prove nothing");
+    require(std::ranges::count(program_.reads, topic) == 0, key,
+            "'" + topic + "' is also read, so its records prove nothing");
     for (const Program* earlier : applications_of(scenario_)) {
       if (earlier == &program_) break;
       require(std::ranges::count(earlier->reads, topic) == 0, key,
@@ -189,20 +221,23 @@ class ProgramChecker {
   void check_identity() {
     const bool is_last_value = program_.guarantee == checkers::Guarantee::last_value;
     const bool prints = std::ranges::count(program_.writes, standard_output) > 0;
-    require(!program_.ordered || !is_last_value, "ordered", "last-value checks only the last record of each key");
+    require(!program_.ordered || !is_last_value, "ordered",
+            "last-value checks only the last record of each key");
     require(!is_last_value || !prints || !program_.id.empty(), "id",
             "last-value of printed lines needs a pattern that finds the key");
     require(program_.confirms.empty() || !(is_last_value || prints), "confirms",
             "this works only with at-least-once or exactly-once of topics");
     require(program_.id != "key" || !(is_last_value || prints || program_.ordered), "id",
-            "'key' cannot tell the records of one key apart, and a printed line has none; name a part of the value");
+            "'key' cannot tell the records of one key apart, and a printed line has none; name a "
+            "part of the value");
     require(!program_.real_time || program_.count == 1, "count",
             "in real time the connections of instances cannot be told apart");
 
     Program without_confirmations = program_;
     without_confirmations.confirms.clear();
     if (const Result<Identity> identity = Identity::of(program_); !identity)
-      require(false, Identity::of(without_confirmations) ? "confirms" : "id", identity.error().detail);
+      require(false, Identity::of(without_confirmations) ? "confirms" : "id",
+              identity.error().detail);
   }
 
   const Scenario& scenario_;
@@ -216,12 +251,15 @@ class ProgramChecker {
 
 void ApplicationSystem::check_programs(const Scenario& scenario, Problems& problems) const {
   const KafkaSpec& spec = spec_of(scenario);
-  if (applications_of(scenario).empty()) return problems.add("program", "expected an application, which has `reads` or `writes`");
+  if (applications_of(scenario).empty())
+    return problems.add("program", "expected an application, which has `reads` or `writes`");
   if (client_names(scenario) != topology(scenario).programs || !spec.properties.empty())
-    problems.add("program", "a scenario with applications has no other clients, and no [[property]]");
+    problems.add("program",
+                 "a scenario with applications has no other clients, and no [[property]]");
 
   check_names(spec.programs, problems);
-  for (std::size_t index = 0; index < spec.programs.size(); ++index) ProgramChecker(scenario, index, problems).check();
+  for (std::size_t index = 0; index < spec.programs.size(); ++index)
+    ProgramChecker(scenario, index, problems).check();
   check_faults_of_program(scenario, problems);
 }
 

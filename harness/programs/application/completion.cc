@@ -10,7 +10,8 @@ namespace {
 // The network traffic does not reveal these timeouts, so the harness assumes the longest defaults
 // of the common clients.
 constexpr Duration request_timeout = 60s;  // This is librdkafka's socket.timeout.ms.
-constexpr Duration delivery_timeout = 5min;  // This is librdkafka's message.timeout.ms, and the metadata.max.age.ms of most clients.
+// This is librdkafka's message.timeout.ms, and the metadata.max.age.ms of most clients.
+constexpr Duration delivery_timeout = 5min;
 constexpr Duration margin = 10s;
 // Kafka Streams once asked for a rebalance timeout of 24 days.
 constexpr Duration client_timeout_max = 15min;
@@ -25,14 +26,16 @@ WaitLimits wait_limits_for(const Observation* baseline, bool in_real_time) {
   const ClientTimeouts timeouts = baseline != nullptr ? baseline->wire.timeouts : ClientTimeouts();
   const Duration own_wait = baseline != nullptr ? baseline->longest_wait() : Duration{};
   const Duration session = timeouts.session_or_default();
-  const Duration longest = std::max({delivery_timeout, 2 * session, timeouts.rebalance, timeouts.transaction});
+  const Duration longest =
+      std::max({delivery_timeout, 2 * session, timeouts.rebalance, timeouts.transaction});
 
-  WaitLimits limits{.surplus = 2 * own_wait + surplus_time,
-                    .retry = own_wait + request_timeout + margin,
-                    .commit = own_wait + session + 3 * margin,
-                    .send = own_wait + delivery_timeout + margin,
-                    .standstill = own_wait + std::max(session, timeouts.transaction) + request_timeout + margin,
-                    .stall = own_wait + std::min(longest, client_timeout_max) + 3 * margin};
+  WaitLimits limits{
+      .surplus = 2 * own_wait + surplus_time,
+      .retry = own_wait + request_timeout + margin,
+      .commit = own_wait + session + 3 * margin,
+      .send = own_wait + delivery_timeout + margin,
+      .standstill = own_wait + std::max(session, timeouts.transaction) + request_timeout + margin,
+      .stall = own_wait + std::min(longest, client_timeout_max) + 3 * margin};
   // The first run does not know how long the program holds its records.
   if (baseline == nullptr) limits.stall *= 2;
   if (in_real_time) limits.retry = limits.send = 2 * own_wait + real_time_wait;

@@ -1,7 +1,8 @@
 // Decides when a program has finished its work, and when it has stalled. Pure.
 //
-// Silence alone does not end a run, because a program may hold records for minutes before it writes them. A program is done when
-// it has written all that is expected, or when it has committed all its input and the timeouts of its sends have passed.
+// Silence alone does not end a run, because a program may hold records for minutes before it writes
+// them. A program is done when it has written all that is expected, or when it has committed all
+// its input and the timeouts of its sends have passed.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ struct WaitLimits {
   Duration commit;      // The wait for the commit of the last input.
   Duration send;        // The wait for output whose input is committed.
   Duration standstill;  // A longer time without progress causes a warning.
-  Duration stall;  // A longer time without progress is a failure.
+  Duration stall;       // A longer time without progress is a failure.
 };
 
 /// `baseline` is nullptr for the first fault-free run.
@@ -30,16 +31,20 @@ WaitLimits wait_limits_for(const Observation* baseline, bool in_real_time);
 
 /// A program at one instant after the faults have ended.
 struct ProgramStatus {
-  bool has_finished = false;  // Whether every instance has exited with status 0 and will not be restarted.
+  /// Whether every instance has exited with status 0 and will not be restarted.
+  bool has_finished = false;
   bool has_input_ended = false;  // The harness has written all input.
   /// The program has committed as much as in the fault-free run. For a program that never commits,
   /// this means that it has fetched all input.
   bool has_consumed_input = false;
-  bool has_all_output = false;  // This flag is false in the first fault-free run, whose expected output is unknown.
+  /// This flag is false in the first fault-free run, whose expected output is unknown.
+  bool has_all_output = false;
   bool forbids_surplus = false;  // Whether further output could still break the guarantee.
-  bool may_send_again = false;  // Whether a running process has sent records that were never acknowledged.
-  bool may_hold_records = true;  // Whether a running process may still hold the input of a missing record.
-  Duration silence{};            // The time since the program last started, received input or sent output.
+  /// Whether a running process has sent records that were never acknowledged.
+  bool may_send_again = false;
+  /// Whether a running process may still hold the input of a missing record.
+  bool may_hold_records = true;
+  Duration silence{};  // The time since the program last started, received input or sent output.
   /// The time since the program last made progress, counted while the cluster could serve.
   Duration standstill{};
 };

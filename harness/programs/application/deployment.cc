@@ -13,7 +13,10 @@ namespace {
 class ApplicationsDeployment final : public KafkaDeployment {
  public:
   ApplicationsDeployment(Run& run, const BaselineRun* as_baseline)
-      : run_(run), as_baseline_(as_baseline), cluster_(deploy_brokers(run)), health_(run, *cluster_) {
+      : run_(run),
+        as_baseline_(as_baseline),
+        cluster_(deploy_brokers(run)),
+        health_(run, *cluster_) {
     broker_on = cluster_->broker_on;
     const Result<> added = add_programs();
     if (added) return;
@@ -28,7 +31,8 @@ class ApplicationsDeployment final : public KafkaDeployment {
   bool set_up() override {
     if (failure()) return false;
     if (!cluster_->set_up())
-      return fail({Errc::invalid_argument, "the brokers did not start, or refused the topics; check the topics' names"});
+      return fail({Errc::invalid_argument,
+                   "the brokers did not start, or refused the topics; check the topics' names"});
     if (!await_servers()) return false;
 
     for (Application& application : applications_) application.prepare();
@@ -46,7 +50,9 @@ class ApplicationsDeployment final : public KafkaDeployment {
   // An application can be done only after the applications that produce its input are done.
   void settle() override {
     health_.note_leaders();
-    const auto is_fault_under_way = [this] { return std::ranges::any_of(applications_, &Application::is_fault_under_way); };
+    const auto is_fault_under_way = [this] {
+      return std::ranges::any_of(applications_, &Application::is_fault_under_way);
+    };
     run_.wait_until([&] { return failure() || !is_fault_under_way(); }, no_deadline);
     if (!await_servers()) return;
 
@@ -66,7 +72,9 @@ class ApplicationsDeployment final : public KafkaDeployment {
       as_baseline_->seen = failure() ? Result<Baseline>(*failure()) : seen_;
       return;
     }
-    if (failure()) return run_.report({.anomaly = std::string(program_rules::not_run), .sentence = failure()->detail});
+    if (failure())
+      return run_.report(
+          {.anomaly = std::string(program_rules::not_run), .sentence = failure()->detail});
 
     std::vector<ProgramEvidence> evidence;
     for (const Application& application : applications_) evidence.push_back(application.evidence());
@@ -94,13 +102,16 @@ class ApplicationsDeployment final : public KafkaDeployment {
     cluster_->on_tick();
     if (run_.is_over()) health_.note_leaders();
 
-    const bool has_fault = !run_.faults_in_force().empty() || std::ranges::any_of(applications_, &Application::delays_message);
+    const bool has_fault = !run_.faults_in_force().empty() ||
+                           std::ranges::any_of(applications_, &Application::delays_message);
     const bool can_serve = !has_fault && surroundings_->are_ready() && health_.can_serve();
     for (Application& application : applications_) application.tick(can_serve);
   }
 
   void report_unexpected_errors() override { cluster_->report_unexpected_errors(); }
-  std::vector<std::uint64_t> abstract_states() const override { return cluster_->abstract_states(); }
+  std::vector<std::uint64_t> abstract_states() const override {
+    return cluster_->abstract_states();
+  }
 
   std::vector<reports::Row> status() const override {
     std::vector<reports::Row> rows = cluster_->status();
@@ -109,7 +120,8 @@ class ApplicationsDeployment final : public KafkaDeployment {
       records += seen.output.size();
       for (const ProgramStart& start : seen.starts) {
         std::erase_if(rows, [&](const reports::Row& row) { return row.label == start.node; });
-        rows.push_back({start.node, start.last_lines.empty() ? "has started" : start.last_lines.back()});
+        rows.push_back(
+            {start.node, start.last_lines.empty() ? "has started" : start.last_lines.back()});
       }
     }
     rows.push_back({"output", std::to_string(records) + " records"});
@@ -142,8 +154,10 @@ class ApplicationsDeployment final : public KafkaDeployment {
     for (const Program* program : applications_of(run_.scenario)) {
       const std::size_t index = seen_.size();
       const Observation* baseline = baseline_ != nullptr ? &(*baseline_)[index] : nullptr;
-      Observation& seen = seen_.emplace_back(baseline != nullptr ? baseline->identity : *Identity::of(*program, input.ids));
-      applications_.emplace_back(*context_, *program, std::move(input.of_application[index]), seen, baseline);
+      Observation& seen = seen_.emplace_back(
+          baseline != nullptr ? baseline->identity : *Identity::of(*program, input.ids));
+      applications_.emplace_back(*context_, *program, std::move(input.of_application[index]), seen,
+                                 baseline);
     }
     return {};
   }
@@ -179,13 +193,15 @@ class ApplicationsDeployment final : public KafkaDeployment {
 
     // A dead letter excuses an application's missing output only if it lies on the input's path to
     // that application.
-    const std::set<std::size_t> unconfirmed = without_those_written(context_->unconfirmed, compared);
+    const std::set<std::size_t> unconfirmed =
+        without_those_written(context_->unconfirmed, compared);
     const std::vector<const Program*> programs = applications_of(run_.scenario);
     std::vector<std::set<std::size_t>> ways(programs.size());
     for (std::size_t index = 0; index < programs.size(); ++index) {
       ways[index] = {index};
       for (std::size_t earlier = 0; earlier < index; ++earlier) {
-        const bool follows = programs[index]->reads.empty() || reads_output_of(*programs[index], *programs[earlier]);
+        const bool follows =
+            programs[index]->reads.empty() || reads_output_of(*programs[index], *programs[earlier]);
         if (follows) ways[index].insert(ways[earlier].begin(), ways[earlier].end());
       }
 

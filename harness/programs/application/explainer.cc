@@ -18,21 +18,26 @@ namespace {
 class ServerDecoder {
  public:
   ServerDecoder(const Scenario& scenario, reports::Decoder of_brokers)
-      : of_brokers_(std::move(of_brokers)), brokers_(server_names(scenario).size()), secrets_(secrets_of(scenario)) {
+      : of_brokers_(std::move(of_brokers)),
+        brokers_(server_names(scenario).size()),
+        secrets_(secrets_of(scenario)) {
     for (const Program& program : spec_of(scenario).programs) {
       protocols_[program.ready.port] = program.protocol;
       for (const std::string& item : program.reads) {
-        if (const std::optional<Url> url = parse_url(IoChannel(item).text)) protocols_[url->address.port] = Protocol::http;
+        if (const std::optional<Url> url = parse_url(IoChannel(item).text))
+          protocols_[url->address.port] = Protocol::http;
       }
     }
   }
 
   // The brokers are the first nodes of the world.
   std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
-    if ((flow.to_server ? flow.to : flow.from).value() < brokers_) return of_brokers_(flow, pending);
+    if ((flow.to_server ? flow.to : flow.from).value() < brokers_)
+      return of_brokers_(flow, pending);
     if (protocol_ == nullptr) protocol_ = make_wire_protocol(protocols_[flow.port]);
 
-    reports::Content content{.kind = std::to_string(pending.size()) + " bytes", .routine = true, .one_way = true};
+    reports::Content content{
+        .kind = std::to_string(pending.size()) + " bytes", .routine = true, .one_way = true};
     if (flow.from == flow.to) return reports::Decoded{pending.size(), content};
 
     if (flow.to_server) {
@@ -51,15 +56,21 @@ class ServerDecoder {
   reports::Content content_of(const std::string& message, bool is_error) const {
     const std::string text = one_line(secrets_.masked(message), 400);
     const std::size_t first_word = std::min(text.find(' '), text.size());
-    return {text.substr(0, first_word), one_line(text.substr(first_word), 24), text, {}, is_routine_ && !is_error, is_error};
+    return {text.substr(0, first_word),
+            one_line(text.substr(first_word), 24),
+            text,
+            {},
+            is_routine_ && !is_error,
+            is_error};
   }
 
   reports::Decoder of_brokers_;
   std::size_t brokers_;
   PassedEnvironment secrets_;
   std::map<std::int64_t, Protocol> protocols_;  // The key is the port.
-  std::shared_ptr<WireProtocol> protocol_;      // It is made late, so that each connection's copy has its own.
-  bool is_routine_ = true;                      // The last request was.
+  // It is made late, so that each connection's copy has its own.
+  std::shared_ptr<WireProtocol> protocol_;
+  bool is_routine_ = true;  // The last request was.
 };
 
 class ApplicationExplainer final : public KafkaExplainer {
@@ -73,7 +84,8 @@ class ApplicationExplainer final : public KafkaExplainer {
     if (!has_programs(result.sampled)) return KafkaExplainer::violation_of(finding, result);
 
     Violation violation = Explainer().violation_of(finding, result);
-    violation.at = Time(result.simulated - result.set_up_time);  // The output is checked at the end.
+    // The output is checked at the end.
+    violation.at = Time(result.simulated - result.set_up_time);
     violation.remedy = mistakes::remedy_of(finding.variant);
     return violation;
   }
@@ -82,7 +94,8 @@ class ApplicationExplainer final : public KafkaExplainer {
   // put records at risk.
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override {
-    if (!has_programs(result.sampled)) return KafkaExplainer::focus_chain(violation, finding, result, events);
+    if (!has_programs(result.sampled))
+      return KafkaExplainer::focus_chain(violation, finding, result, events);
 
     std::set<std::string_view> told;
     for (const std::uint32_t index : finding.witness) {
@@ -90,26 +103,34 @@ class ApplicationExplainer final : public KafkaExplainer {
       const std::string text = (told.insert(request.text).second ? "" : "again ") + request.text;
       // A fault with the same timestamp was triggered by the next request, so this request must
       // sort before the fault.
-      violation.witness.push_back({.kind = "program.request", .node = request.lane, .text = text, .at = request.end - 1ns});
+      violation.witness.push_back(
+          {.kind = "program.request", .node = request.lane, .text = text, .at = request.end - 1ns});
     }
     violation.interests = {{about_program()}};
-    if (finding.variant == mistakes::weak_acks.id) violation.interests.push_back({about::partition(), Weight::alarming});
+    if (finding.variant == mistakes::weak_acks.id)
+      violation.interests.push_back({about::partition(), Weight::alarming});
   }
 
-  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,
+                                     const RunRecord& record,
                                      const reports::Explanation& explanation) const override {
-    DiagramSources sources = KafkaExplainer::add_diagram_sources(options, scenario, record, explanation);
+    DiagramSources sources =
+        KafkaExplainer::add_diagram_sources(options, scenario, record, explanation);
     if (!has_programs(scenario)) return sources;
 
-    const auto fill = [&record, of_cluster = sources.fill](reports::Diagram& diagram, const RunResult& run,
+    const auto fill = [&record, of_cluster = sources.fill](reports::Diagram& diagram,
+                                                           const RunResult& run,
                                                            const checkers::Finding& finding) {
       of_cluster(diagram, run, finding);
 
       std::vector<reports::Mark> lines;
       for (const RunEvent& event : record.events) {
-        if (event.is_about(about_program())) diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
+        if (event.is_about(about_program()))
+          diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
         if (event.kind == printed_event && event.at >= Time{})
-          lines.push_back({.at = event.at, .lane = event.node, .text = event.text.substr(printed_prefix.size())});
+          lines.push_back({.at = event.at,
+                           .lane = event.node,
+                           .text = event.text.substr(printed_prefix.size())});
       }
       diagram.program = {lines, run.missing};
     };

@@ -5,11 +5,13 @@
 namespace faultline::harness {
 
 void Observation::add_written(WrittenRecord record) {
-  for (checkers::OutputRecord& identified : identity.of_record(record)) add_output(std::move(identified), record.at);
+  for (checkers::OutputRecord& identified : identity.of_record(record))
+    add_output(std::move(identified), record.at);
   written.push_back(std::move(record));
 }
 
-bool Observation::replace_written(const std::string& of_output, std::vector<WrittenRecord> records) {
+bool Observation::replace_written(const std::string& of_output,
+                                  std::vector<WrittenRecord> records) {
   std::multimap<std::pair<std::string, std::string>, Time> earlier;
   for (const WrittenRecord& record : written) {
     if (record.output == of_output) earlier.insert({{record.key, record.value}, record.at});

@@ -23,7 +23,8 @@ namespace faultline::harness {
 inline constexpr std::size_t output_records_max = 500'000;
 inline Error too_much_output() {
   return {Errc::too_large,
-          "the program writes more than 500,000 records in a run; give it less to do, or let it sleep between them"};
+          "the program writes more than 500,000 records in a run; give it less to do, or let it "
+          "sleep between them"};
 }
 
 struct FedRecord {
@@ -107,14 +108,16 @@ struct Observation {
   std::deque<ProgramStart> starts;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
-  std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;  // The key is a probe and a server.
+  /// The key is a probe and a server.
+  std::map<std::pair<std::string_view, std::string>, std::vector<Reached>> moments;
   std::deque<ServerCall> calls;
   std::string last_server_error;
   /// Each HOST or HOST:PORT that the program tried and failed to reach.
   std::set<std::string> missing_addresses;
   Assertions assertions;
 
-  bool is_request_waiting = false;  // A request of the input is under way, or the last one has failed.
+  /// A request of the input is under way, or the last one has failed.
+  bool is_request_waiting = false;
   std::size_t requests_failed_in_row = 0;
   std::string request_failure;  // What happened to the last request, if it did not succeed.
   /// The inputs that received a non-success status below 500.
@@ -131,7 +134,8 @@ struct Observation {
 
   InputTiming timing;  // The timing with which the input was written.
   std::vector<FedRecord> input;
-  std::map<std::string, std::int64_t> input_ends;  // The offset after the last input record of each partition.
+  /// The offset after the last input record of each partition.
+  std::map<std::string, std::int64_t> input_ends;
   std::vector<checkers::OutputRecord> output;
   std::vector<Time> output_times;  // The time of each output record, in ascending order.
   /// Each entry holds the start that confirmed a record, and the record's id.
@@ -143,13 +147,14 @@ struct Observation {
   std::optional<Time> input_ended;
   Standstill longest_standstill;
   std::size_t records_sent = 0;
-  bool has_finished = false;  // Whether every instance has exited by itself with status 0.
+  bool has_finished = false;         // Whether every instance has exited by itself with status 0.
   bool has_committed_input = false;  // The program has committed all its input.
   bool has_fetched_input = false;    // The program has fetched all its input.
-  bool was_cut_short = false;  // Whether the harness ended the run while the program was still active.
+  /// Whether the harness ended the run while the program was still active.
+  bool was_cut_short = false;
   /// The program is a producer that was still confirming records at the end.
   bool is_endless = false;
-  bool was_cut_off = false;  // Whether the run had a network partition or a missing leader.
+  bool was_cut_off = false;      // Whether the run had a network partition or a missing leader.
   bool is_removed = false;       // The harness has killed the program permanently.
   bool uses_security = false;    // The program has tried TLS or SASL.
   std::optional<Error> failure;  // This error is set if the program could not be run.

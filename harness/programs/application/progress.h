@@ -25,7 +25,9 @@ class ProgressMonitor {
   /// `baseline` is nullptr in the first fault-free run. Requires: both arguments outlive this
   /// object.
   ProgressMonitor(Observation& seen, const Observation* baseline)
-      : seen_(seen), baseline_(baseline), batch_size_(baseline != nullptr ? largest_batch_in(*baseline) : 0) {}
+      : seen_(seen),
+        baseline_(baseline),
+        batch_size_(baseline != nullptr ? largest_batch_in(*baseline) : 0) {}
 
   /// Called ten times a second. Updates `seen.longest_standstill`. `has_work` means that input is
   /// waiting or output is still expected.
@@ -58,7 +60,8 @@ class ProgressMonitor {
   const Observation* const baseline_;
   const std::int64_t batch_size_;  // The batch size, counted in input records.
   // Volatile.
-  std::map<std::string, std::int64_t> input_ends_;  // The end offset of the input in each partition.
+  /// The end offset of the input in each partition.
+  std::map<std::string, std::int64_t> input_ends_;
   std::set<std::string> output_ids_;
   std::size_t outputs_read_ = 0;
   std::size_t revision_read_ = 0;

@@ -13,7 +13,8 @@ namespace faultline::harness {
 namespace {
 
 Catalog with_applications(Catalog catalog) {
-  for (const RequestKind* kind : all_request_kinds()) catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
+  for (const RequestKind* kind : all_request_kinds())
+    catalog.probes.insert(catalog.probes.end(), {&kind->before, &kind->after});
   catalog.rules.assign(program_rules::all().begin(), program_rules::all().end());
   catalog.scenarios.assign(built_in_scenarios().begin(), built_in_scenarios().end());
   return catalog;
@@ -33,7 +34,9 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
 
   // A program resolves only the names that its machine knew at startup, so no broker can be
   // renamed.
-  std::erase_if(topology.own_faults, [](FaultKind kind) { return kind == FaultKind::rename_host || is_of_operator(kind); });
+  std::erase_if(topology.own_faults, [](FaultKind kind) {
+    return kind == FaultKind::rename_host || is_of_operator(kind);
+  });
   for (const FaultInfo& info : fault_infos()) {
     if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);
   }
@@ -45,13 +48,15 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
 
   // Register the rules with a count of zero, so that the result lists any rule that was never
   // applied.
-  for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output}) run.count(*set, 0);
+  for (const checkers::RuleSet* set : {&program_rules::runs, &program_rules::output})
+    run.count(*set, 0);
   return KafkaSystem::deploy(run);
 }
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
   const bool is_of_request = kind_with_probe(probe.name) != nullptr;
-  return probe.on_client ? is_of_request == has_programs(scenario) : KafkaSystem::can_reach(probe, scenario);
+  return probe.on_client ? is_of_request == has_programs(scenario)
+                         : KafkaSystem::can_reach(probe, scenario);
 }
 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
@@ -65,7 +70,8 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
   for (const Program& program : spec_of(sampled).programs) {
     if (program.role() == Role::server) words.push_back("with " + program.name);
     if (program.role() == Role::client)
-      words.insert(words.end(), {fmt::format("{}", fmt::join(program.command, " ")), std::string(name_of(program.guarantee))});
+      words.insert(words.end(), {fmt::format("{}", fmt::join(program.command, " ")),
+                                 std::string(name_of(program.guarantee))});
   }
 
   std::ranges::move(KafkaSystem::settings_in_words(sampled), std::back_inserter(words));
@@ -88,7 +94,9 @@ std::vector<const Program*> applications_of(const Scenario& scenario) {
   }
 
   const auto rank_of = [&](const Program* reader) {
-    const auto is_upstream = [&](const Program* writer) { return writer != reader && reads_output_of(*reader, *writer); };
+    const auto is_upstream = [&](const Program* writer) {
+      return writer != reader && reads_output_of(*reader, *writer);
+    };
     return std::pair(std::ranges::any_of(waiting, is_upstream), reader->reads.empty());
   };
 
@@ -106,12 +114,14 @@ const Program* program_named(const Scenario& scenario, std::string_view name) {
 }
 
 bool has_input(const Scenario& scenario, const Program& application) {
-  return !application.reads.empty() || (application.confirms.empty() && !applications_of(scenario).front()->reads.empty());
+  return !application.reads.empty() ||
+         (application.confirms.empty() && !applications_of(scenario).front()->reads.empty());
 }
 
 bool takes_irregular_input(const Scenario& scenario) {
   const std::vector<const Program*> all = applications_of(scenario);
-  return all.size() == 1 && !all.front()->reads.empty() && std::ranges::all_of(all.front()->reads, is_topic);
+  return all.size() == 1 && !all.front()->reads.empty() &&
+         std::ranges::all_of(all.front()->reads, is_topic);
 }
 
 PassedEnvironment secrets_of(const Scenario& scenario) {

@@ -9,7 +9,8 @@
 //   records/         its input and its output, and which record is which
 //   findings/        the verdict, the warnings, and the remedies
 //   plan/            the runs of `faultline app`
-//   kafka/           its requests to the brokers, their faults, and the explanations that rest on them
+//   kafka/           its requests to the brokers, their faults, and the explanations that rest on
+//                    them
 #pragma once
 
 #include "harness/programs/passed_environment.h"
@@ -42,7 +43,9 @@ inline bool has_programs(const Scenario& scenario) { return !spec_of(scenario).p
 bool reads_output_of(const Program& reader, const Program& writer);
 /// Returns: the programs that are clients. Each comes after the programs whose output it reads.
 std::vector<const Program*> applications_of(const Scenario& scenario);
-inline bool has_servers(const Scenario& scenario) { return applications_of(scenario).size() < spec_of(scenario).programs.size(); }
+inline bool has_servers(const Scenario& scenario) {
+  return applications_of(scenario).size() < spec_of(scenario).programs.size();
+}
 /// Returns the program with this name, or nullptr if there is none.
 const Program* program_named(const Scenario& scenario, std::string_view name);
 /// An application without `reads` also has input if it follows an application with input, as the
@@ -54,7 +57,8 @@ bool takes_irregular_input(const Scenario& scenario);
 /// Returns the environment variables that are passed to any application.
 PassedEnvironment secrets_of(const Scenario& scenario);
 
-/// The starts and ends of an application, and the lines that it prints, are events about this subject.
+/// The starts and ends of an application, and the lines that it prints, are events about this
+/// subject.
 inline Subject about_program() { return {"program", std::string()}; }
 
 }  // namespace faultline::harness

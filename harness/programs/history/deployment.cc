@@ -12,7 +12,8 @@ namespace {
 
 class ProgramsDeployment final : public Deployment {
  public:
-  explicit ProgramsDeployment(Run& run) : run_(run), spec_(spec_of(run.scenario)), history_(run), servers_(run) {
+  explicit ProgramsDeployment(Run& run)
+      : run_(run), spec_(spec_of(run.scenario)), history_(run), servers_(run) {
     for (const Program& one : spec_.programs) {
       if (one.role() == Role::server) servers_.add(one, template_names(spec_.programs, one));
     }
@@ -26,14 +27,19 @@ class ProgramsDeployment final : public Deployment {
   void settle() override {
     for (ProgramNode& client : clients_) client.finish();
     if (!servers_.await_ready()) return;
-    run_.wait_until([this] { return have_ended(clients_); }, after(run_.world.now(), 2 * grace_period));
+    run_.wait_until([this] { return have_ended(clients_); },
+                    after(run_.world.now(), 2 * grace_period));
     run_.events.add_phase("phase.prove", "the clients have ended: the final programs run");
     for (const ProgramNode& node : finals_) run_.world.restart(node.id(), Duration{});
-    if (run_.wait_until([this] { return have_ended(finals_); }, after(run_.world.now(), run_.scenario.liveness_bound))) return;
-    run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
-                 .sentence = format_duration(run_.scenario.liveness_bound) + " after the servers had recovered, " +
-                             std::ranges::find_if_not(finals_, &ProgramNode::has_finished)->failure_reason(),
-                 .variant = "final-program"});
+    if (run_.wait_until([this] { return have_ended(finals_); },
+                        after(run_.world.now(), run_.scenario.liveness_bound)))
+      return;
+    run_.report(
+        {.anomaly = std::string(checkers::anomaly::no_progress),
+         .sentence =
+             format_duration(run_.scenario.liveness_bound) + " after the servers had recovered, " +
+             std::ranges::find_if_not(finals_, &ProgramNode::has_finished)->failure_reason(),
+         .variant = "final-program"});
   }
 
   void check() override {
@@ -54,9 +60,13 @@ class ProgramsDeployment final : public Deployment {
     for (const std::string& name : one.nodes()) {
       NodeNames hosts = hosts_of(run_.topology);
       if (is_final) hosts.push_back(name);
-      const auto take_line = [this, is_final](const auto&... printed) { return history_.take(printed..., is_final); };
-      const sim::process::MachineOptions options = machine_options(one, name, hosts, template_names(spec_.programs, one));
-      (is_final ? finals_ : clients_).emplace_back(run_, one, options, ProgramHooks{.take_line = take_line});
+      const auto take_line = [this, is_final](const auto&... printed) {
+        return history_.take(printed..., is_final);
+      };
+      const sim::process::MachineOptions options =
+          machine_options(one, name, hosts, template_names(spec_.programs, one));
+      (is_final ? finals_ : clients_)
+          .emplace_back(run_, one, options, ProgramHooks{.take_line = take_line});
     }
   }
 
@@ -65,23 +75,30 @@ class ProgramsDeployment final : public Deployment {
     for (const std::deque<ProgramNode>* nodes : {&clients_, &finals_}) {
       for (const ProgramNode& node : *nodes) {
         failures += node.failures();
-        if (node.error() || (node.failures() > 0 && !history_.has_success_of(node))) report_vacuous(node.failure_reason());
+        if (node.error() || (node.failures() > 0 && !history_.has_success_of(node)))
+          report_vacuous(node.failure_reason());
       }
     }
-    if (failures > 0) run_.result.metrics.push_back({"client_failures", "clients that ended with an error", failures});
+    if (failures > 0)
+      run_.result.metrics.push_back(
+          {"client_failures", "clients that ended with an error", failures});
     for (const ProgramNode& node : finals_) {
       if (node.has_finished() && !history_.has_success_of(node))
-        report_vacuous("no operation of the final program " + node.name() + " has succeeded, so the final state is unknown");
+        report_vacuous("no operation of the final program " + node.name() +
+                       " has succeeded, so the final state is unknown");
     }
     history_.run_checker(spec_.checker);
   }
 
   void report_vacuous(const std::string& why) {
-    run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = why, .variant = "client-failed"});
+    run_.report({.anomaly = std::string(checkers::anomaly::vacuous),
+                 .sentence = why,
+                 .variant = "client-failed"});
   }
 
   static bool have_ended(const std::deque<ProgramNode>& nodes) {
-    return std::ranges::all_of(nodes, [](const ProgramNode& node) { return node.has_finished() || node.error(); });
+    return std::ranges::all_of(
+        nodes, [](const ProgramNode& node) { return node.has_finished() || node.error(); });
   }
 
   // Constant after construction.
@@ -97,6 +114,8 @@ class ProgramsDeployment final : public Deployment {
 
 }  // namespace
 
-std::unique_ptr<Deployment> deploy_programs(Run& run) { return std::make_unique<ProgramsDeployment>(run); }
+std::unique_ptr<Deployment> deploy_programs(Run& run) {
+  return std::make_unique<ProgramsDeployment>(run);
+}
 
 }  // namespace faultline::harness::programs

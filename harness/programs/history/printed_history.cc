@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t history_bytes_max = 256 << 20;
 constexpr std::size_t value_bytes_shown = 200;
-constexpr std::array reading_functions{"read", "get", "contains", "fetch", "dequeue", "drain", "poll", "pop"};
+constexpr std::array reading_functions{"read",    "get",   "contains", "fetch",
+                                       "dequeue", "drain", "poll",     "pop"};
 
 std::string shown(const nlohmann::json& value) {
   const std::string text = value.dump(-1, ' ', true);
@@ -22,29 +23,39 @@ std::string shown(const nlohmann::json& value) {
 
 }  // namespace
 
-bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final) {
+bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
+                          std::string_view line, bool is_final) {
   const auto has = [&](std::string_view word) { return line.find(word) != std::string_view::npos; };
   if (!has("\"type\"") || !has("\"f\"")) return false;
 
   const auto refuse = [&](std::string_view why) {
-    if (mistake_.empty()) mistake_ = fmt::format("{} printed {}: {}", node.name(), line.substr(0, value_bytes_shown), why);
+    if (mistake_.empty())
+      mistake_ =
+          fmt::format("{} printed {}: {}", node.name(), line.substr(0, value_bytes_shown), why);
     return true;
   };
-  if (output != sim::process::Output::standard) return refuse("an event belongs on the standard output");
+  if (output != sim::process::Output::standard)
+    return refuse("an event belongs on the standard output");
 
   // A line can be nested so deeply that copying or printing it would overflow the stack.
-  const auto is_shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) { return depth < 32; };
+  const auto is_shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) {
+    return depth < 32;
+  };
   nlohmann::json event = nlohmann::json::parse(line, is_shallow, false);
   if (!event.is_object()) return refuse("expected one JSON object on the line, of less than 1 MiB");
   const nlohmann::json type = event["type"];
-  if (type != "invoke" && type != "ok" && type != "fail" && type != "info") return refuse("the type must be invoke, ok, fail or info");
+  if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
+    return refuse("the type must be invoke, ok, fail or info");
   if (!event["f"].is_string()) return refuse("expected the name of the operation in \"f\"");
   if (lines_.size() > history_bytes_max) return refuse("the history is larger than 256 MiB");
 
   const Process fresh{std::ssize(processes_)};
-  Process& process = processes_.try_emplace({node.name(), node.starts(), event["process"].dump()}, fresh).first->second;
+  Process& process =
+      processes_.try_emplace({node.name(), node.starts(), event["process"].dump()}, fresh)
+          .first->second;
   if ((type == "invoke") == process.operation.has_value())
-    return refuse(type == "invoke" ? "its process has another operation under way" : "its process has invoked nothing");
+    return refuse(type == "invoke" ? "its process has another operation under way"
+                                   : "its process has invoked nothing");
 
   const Time now = run_.since_begin(run_.world.now());
   const std::string function = event["f"];
@@ -64,7 +75,8 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output, 
     if (type == "ok") successful_.insert(node.name());
     operation.end = now;
     operation.gist = operation.text;
-    if (type != "info") operation.outcome = type == "ok" ? checkers::Outcome::ok : checkers::Outcome::fail;
+    if (type != "info")
+      operation.outcome = type == "ok" ? checkers::Outcome::ok : checkers::Outcome::fail;
     if (!value.empty() && operation.text != function + value) operation.text += " ->" + value;
     if (event.contains("error")) operation.text += ": " + shown(event["error"]);
   }
@@ -83,12 +95,16 @@ void PrintedHistory::run_checker(const std::string& checker) {
   };
   if (!mistake_.empty()) return report_vacuous(mistake_);
   if (lines_.empty()) return report_vacuous("no client has printed an operation");
-  const Result<checkers::Verdict> verdict = formats::check_text(checker, lines_, run_.scenario.tolerate);
-  if (!verdict) return report_vacuous("checker = \"" + checker + "\" refuses the " + verdict.error().detail);
+  const Result<checkers::Verdict> verdict =
+      formats::check_text(checker, lines_, run_.scenario.tolerate);
+  if (!verdict)
+    return report_vacuous("checker = \"" + checker + "\" refuses the " + verdict.error().detail);
   run_.result.log = *verdict;
   run_.result.metrics.push_back({"operations", "operations", run_.result.operations.size()});
-  run_.result.metrics.push_back({"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
-  if (verdict->outcome == checkers::Verdict::Outcome::unknown) return report_vacuous(verdict->reason);
+  run_.result.metrics.push_back(
+      {"acknowledged", "acknowledged writes", verdict->vacuity.acknowledged});
+  if (verdict->outcome == checkers::Verdict::Outcome::unknown)
+    return report_vacuous(verdict->reason);
   run_.report(*verdict);
   if (verdict->vacuity.acknowledged == 0) report_vacuous("no write of a client has succeeded");
 }

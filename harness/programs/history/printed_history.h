@@ -1,9 +1,9 @@
 // PrintedHistory: the history of a run, made of the JSON lines that its client programs print.
 //
-// A client prints {"type":"invoke","f":"add","value":1} before an operation, and the same with "ok", "fail" or "info" after it.
-// An event gets the world's time at which its line is printed, so the clients' clocks do not
-// matter. A client that runs concurrent operations numbers them in "process". Each start of a
-// client has its own processes in the history.
+// A client prints {"type":"invoke","f":"add","value":1} before an operation, and the same with
+// "ok", "fail" or "info" after it. An event gets the world's time at which its line is printed, so
+// the clients' clocks do not matter. A client that runs concurrent operations numbers them in
+// "process". Each start of a client has its own processes in the history.
 #pragma once
 
 #include <map>
@@ -23,7 +23,8 @@ class PrintedHistory {
 
   /// Returns whether the line is meant as an event, which is the case if it contains "type" and "f"
   /// in quotes.
-  bool take(const ProgramNode& node, sim::process::Output output, std::string_view line, bool is_final);
+  bool take(const ProgramNode& node, sim::process::Output output, std::string_view line,
+            bool is_final);
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
   /// Reports the findings of the named checker, or any errors in the printed lines.
   void run_checker(const std::string& checker);
@@ -35,10 +36,11 @@ class PrintedHistory {
   };
 
   Run& run_;
-  std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;  // The processes, keyed by node, start number and the "process" field.
+  /// The processes, keyed by node, start number and the "process" field.
+  std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;
   std::set<std::string> successful_;  // The nodes that have printed "ok".
-  std::string lines_;  // The history in the `json` format of `faultline check`.
-  std::string mistake_;  // The first error found in the printed lines.
+  std::string lines_;                 // The history in the `json` format of `faultline check`.
+  std::string mistake_;               // The first error found in the printed lines.
 };
 
 }  // namespace faultline::harness::programs

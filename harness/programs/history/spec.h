@@ -19,6 +19,8 @@ inline void describe(Fields& fields, ProgramsSpec& spec) {
   fields.add("program", spec.programs, fixed);
 }
 
-inline const ProgramsSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<ProgramsSpec>(); }
+inline const ProgramsSpec& spec_of(const Scenario& scenario) {
+  return scenario.spec.as<ProgramsSpec>();
+}
 
 }  // namespace faultline::harness::programs

@@ -37,11 +37,14 @@ class ProgramsSystem final : public System {
 
   void check(const Scenario& scenario, Problems& problems) const override {
     const ProgramsSpec& spec = spec_of(scenario);
-    const auto has = [&](Role role) { return std::ranges::count(spec.programs, role, &Program::role) > 0; };
+    const auto has = [&](Role role) {
+      return std::ranges::count(spec.programs, role, &Program::role) > 0;
+    };
     problems.nodes_are_unknown = !problems.all_was_read() || !has(Role::server);
     if (!problems.all_was_read()) return;
     if (!has(Role::server) || !has(Role::client))
-      problems.add("program", "expected a [[program]] for the servers, and one with role = \"client\"");
+      problems.add("program",
+                   "expected a [[program]] for the servers, and one with role = \"client\"");
     const std::vector<std::string_view> checkers = formats::checker_names();
     if (std::ranges::count(checkers, spec.checker) == 0)
       problems.add("checker", fmt::format("expected one of {}", fmt::join(checkers, ", ")));
@@ -50,14 +53,18 @@ class ProgramsSystem final : public System {
       const Program& one = spec.programs[i];
       const std::string path = item_path("program", i);
       if (ApplicationKeys(one) != ApplicationKeys() || one.built_in != BuiltIn::none)
-        problems.add(path, "applications and built-in servers belong in a scenario without system = \"programs\"");
-      check_program(one, one.role() == Role::server, template_names(spec.programs, one), path, problems);
+        problems.add(
+            path,
+            "applications and built-in servers belong in a scenario without system = \"programs\"");
+      check_program(one, one.role() == Role::server, template_names(spec.programs, one), path,
+                    problems);
     }
   }
 
   std::vector<std::string> needs(const Scenario& sampled) const override {
     std::vector<std::string> parts;
-    for (const Program& one : spec_of(sampled).programs) parts.push_back(fmt::format("{} {}", one.count, one.name));
+    for (const Program& one : spec_of(sampled).programs)
+      parts.push_back(fmt::format("{} {}", one.count, one.name));
     return parts;
   }
 

@@ -11,12 +11,12 @@
 #include "broker/replica/trace_points.h"
 #include "harness/systems/kafka/cluster/broker_host.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/faults/damage_guard.h"
+#include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/explain/server_log.h"
+#include "harness/systems/kafka/faults/damage_guard.h"
 #include "harness/systems/kafka/findings.h"
 #include "harness/systems/kafka/liveness/majority_proof.h"
 #include "harness/systems/kafka/monitors/abstract_states.h"
-#include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/monitors/histories.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
@@ -25,18 +25,19 @@
 #include "harness/systems/kafka/monitors/retention_monitor.h"
 #include "harness/systems/kafka/monitors/rule_sets.h"
 #include "harness/systems/kafka/monitors/snapshot.h"
+#include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
-#include "harness/systems/kafka/cluster/secure_cluster.h"
-#include "harness/systems/kafka/topics/sole_topic.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/topics/sole_topic.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
 #include "quorum/node/trace_points.h"
 
 namespace faultline::harness {
 namespace {
 
-constexpr Duration voting_request_life = 10s;  // This lifetime covers all retries of the request, and any copies still in transit.
+// This lifetime covers all retries of the request, and any copies still in transit.
+constexpr Duration voting_request_life = 10s;
 constexpr Duration audit_restart = 10ms;
 constexpr Duration audit_time = 5s;
 
@@ -51,24 +52,31 @@ class ClusterDeployment final : public KafkaDeployment {
         cluster_monitor_(state_),
         retention_(state_) {
     // Servers are the first nodes of the world.
-    broker_on = [this](sim::NodeId node) { return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr; };
+    broker_on = [this](sim::NodeId node) {
+      return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr;
+    };
 
     world_.on_event([this](const sim::TraceEvent& traced) {
       log_trace_event(state_, traced);
       if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
-      if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads) check_election();
+      if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads)
+        check_election();
       if (traced.point != nullptr) check_retention(traced);
     });
 
     if (spec_.checks.invariants) {
-      world_.on_points(
-          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point}, [this](const sim::TraceEvent& traced) {
-            if (const auto moved = event_in<WatermarkMoved>(traced)) check_soon(moved->directory);
-            if (const auto saved = event_in<LogCheckpointed>(traced)) check_soon(saved->directory);
-            if (const auto member = event_in<MemberProposed>(traced)) {
-              state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch, member->broker_epoch);
-            }
-          });
+      world_.on_points({&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point},
+                       [this](const sim::TraceEvent& traced) {
+                         if (const auto moved = event_in<WatermarkMoved>(traced))
+                           check_soon(moved->directory);
+                         if (const auto saved = event_in<LogCheckpointed>(traced))
+                           check_soon(saved->directory);
+                         if (const auto member = event_in<MemberProposed>(traced)) {
+                           state_.vouched_for.emplace(partition_in(member->directory),
+                                                      member->partition_epoch,
+                                                      member->broker_epoch);
+                         }
+                       });
     }
     if (spec_.checks.invariants || is_broker_suspected()) {
       world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
@@ -77,7 +85,8 @@ class ClusterDeployment final : public KafkaDeployment {
 
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
     state_.stability = [this] {
-      return stability_of(state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
+      return stability_of(
+          state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
     };
 
     add_servers();
@@ -91,7 +100,8 @@ class ClusterDeployment final : public KafkaDeployment {
   bool set_up() override {
     // Wait for all brokers first, because a new topic is spread only over the brokers that are
     // present.
-    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); }, within(catch_up_bound(run_.scenario)));
+    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); },
+                                               within(catch_up_bound(run_.scenario)));
     is_set_up_ = brokers_serve && clients_->create_topics();
     return is_set_up_;
   }
@@ -147,7 +157,8 @@ class ClusterDeployment final : public KafkaDeployment {
       world_.crash(host->node());
       world_.restart(host->node(), audit_restart);
     }
-    run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); }, within(audit_time));
+    run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); },
+                    within(audit_time));
     if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
   }
 
@@ -160,18 +171,21 @@ class ClusterDeployment final : public KafkaDeployment {
     metrics.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
                        monitor_.records_looked_up() + cluster_monitor_.records_looked_up()});
     if (security_) {
-      metrics.push_back({"access_passed", "users' attempts that passed", security_->attempts_passed});
-      metrics.push_back({"access_refused", "users' attempts that were refused", security_->attempts_refused});
+      metrics.push_back(
+          {"access_passed", "users' attempts that passed", security_->attempts_passed});
+      metrics.push_back(
+          {"access_refused", "users' attempts that were refused", security_->attempts_refused});
     }
 
-    std::ranges::move(cluster_monitor_.votes().examined(), std::back_inserter(run_.result.examined));
+    std::ranges::move(cluster_monitor_.votes().examined(),
+                      std::back_inserter(run_.result.examined));
     if (core_ && is_set_up_) core_->add_to(run_.result);
     collect_findings(state_, {.clients = *clients_,
-                   .retention = retention_,
-                   .not_converged = not_converged_,
-                   .core_failure = core_ ? core_->failure() : LivenessFailure(),
-                   .proof = {run_.began(), std::min(proved_, world_.now())},
-                   .set_up = is_set_up_});
+                              .retention = retention_,
+                              .not_converged = not_converged_,
+                              .core_failure = core_ ? core_->failure() : LivenessFailure(),
+                              .proof = {run_.began(), std::min(proved_, world_.now())},
+                              .set_up = is_set_up_});
   }
 
   void report_unexpected_errors() override {
@@ -188,17 +202,20 @@ class ClusterDeployment final : public KafkaDeployment {
     if (target.kind == Target::Kind::replaceable_broker) {
       std::erase_if(ids, [this](std::int32_t id) {
         const auto asked = state_.asked_to_vote.find(id);
-        return asked != state_.asked_to_vote.end() && world_.now() < after(asked->second, voting_request_life);
+        return asked != state_.asked_to_vote.end() &&
+               world_.now() < after(asked->second, voting_request_life);
       });
     }
     for (const auto& host : hosts_) {
-      if (std::find(ids.begin(), ids.end(), host->node_id()) != ids.end()) names.push_back(host->name());
+      if (std::find(ids.begin(), ids.end(), host->node_id()) != ids.end())
+        names.push_back(host->name());
     }
     return names;
   }
 
   std::string server_with_id(std::int32_t id) const override {
-    const auto host = std::ranges::find_if(hosts_, [&](const auto& one) { return one->node_id() == id; });
+    const auto host =
+        std::ranges::find_if(hosts_, [&](const auto& one) { return one->node_id() == id; });
     return host == hosts_.end() ? std::string() : (*host)->name();
   }
 
@@ -214,11 +231,13 @@ class ClusterDeployment final : public KafkaDeployment {
     if (fault.kind == FaultKind::stop) return host_of(node).stop(fault.restart_after->low);
     if (fault.kind == FaultKind::rename_host) return host_of(node).move();
     if (hits_directory(fault.kind)) {
-      const bool is_lost = fault.kind == FaultKind::directory_loss && damage_guard_.allows_directory_loss(host_of(node));
+      const bool is_lost = fault.kind == FaultKind::directory_loss &&
+                           damage_guard_.allows_directory_loss(host_of(node));
       return host_of(node).fail_directory(fault.lasts->low, is_lost);
     }
     if (fault.kind == FaultKind::force_recovery) return host_of(node).recover_at_start();
-    if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew) host_of(node).format_at_start();
+    if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew)
+      host_of(node).format_at_start();
     histories_.forget(node);
     monitor_.forget(host_of(node).node_id());
     // An operator recreates the topics that a single broker has lost. In a cluster, the quorum
@@ -238,15 +257,21 @@ class ClusterDeployment final : public KafkaDeployment {
     transactions_.check(state_, running_servers(hosts_), stability);
   }
 
-  std::vector<reports::Row> status() const override { return status_of(snapshot_of(state_, running_servers(hosts_))); }
-  std::vector<std::uint64_t> abstract_states() const override { return states_of(snapshot_of(state_, running_servers(hosts_))); }
+  std::vector<reports::Row> status() const override {
+    return status_of(snapshot_of(state_, running_servers(hosts_)));
+  }
+  std::vector<std::uint64_t> abstract_states() const override {
+    return states_of(snapshot_of(state_, running_servers(hosts_)));
+  }
 
  private:
   void add_servers() {
     for (Server& server : *plan_cluster(run_.scenario, state_.seed)) {
-      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(), histories_, std::move(server)));
+      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(),
+                                                    histories_, std::move(server)));
       BrokerHost& host = *hosts_.back();
-      const sim::NodeId node = world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
+      const sim::NodeId node =
+          world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       host.set_node(node);
       state_.recorder.names().nodes[host.node_id()] = host.name();
     }
@@ -263,7 +288,8 @@ class ClusterDeployment final : public KafkaDeployment {
           const metadata::TopicImage* topic = server.broker->image().topic(partition.topic);
           if (topic == nullptr) continue;
           const auto replica = server.broker->replicas().partition(topic->id, partition.partition);
-          if (replica && (*replica)->leads()) offset = std::min(offset, (*replica)->log_end_offset());
+          if (replica && (*replica)->leads())
+            offset = std::min(offset, (*replica)->log_end_offset());
         }
       }
     }
@@ -272,12 +298,14 @@ class ClusterDeployment final : public KafkaDeployment {
   void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
     if (!state_.checks_invariants()) return;
     for (const auto& host : hosts_) {
-      if (host->node() == node && host->broker() != nullptr) monitor_.check_refusal(*host->broker(), batch);
+      if (host->node() == node && host->broker() != nullptr)
+        monitor_.check_refusal(*host->broker(), batch);
     }
   }
 
   bool is_broker_suspected() const {
-    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker && !is_like_kafka(run_.scenario);
+    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker &&
+           !is_like_kafka(run_.scenario);
   }
 
   void check_order(const sim::TraceEvent& traced) {
@@ -290,10 +318,12 @@ class ClusterDeployment final : public KafkaDeployment {
 
     const auto batch = event_in<BatchOutOfOrder>(traced);
     if (!batch || host.broker() == nullptr) return;
-    std::optional<checkers::Finding> gap = refusals_.check(process, *host.broker(), *batch, world_.now());
+    std::optional<checkers::Finding> gap =
+        refusals_.check(process, *host.broker(), *batch, world_.now());
     if (!gap) return;
     if (spec_.checks.invariants) return state_.report({*std::move(gap)});
-    if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0) gap_in_program_ = std::move(gap);
+    if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0)
+      gap_in_program_ = std::move(gap);
   }
 
   // Most invalid states last only a millisecond, until the next sync or response. So the check runs
@@ -306,12 +336,14 @@ class ClusterDeployment final : public KafkaDeployment {
 
   void check_moved() {
     const std::vector<RunningServer> servers = running_servers(hosts_);
-    for (const std::string& log : std::exchange(moved_, {})) cluster_monitor_.check_one(partition_in(log), servers, monitor_);
+    for (const std::string& log : std::exchange(moved_, {}))
+      cluster_monitor_.check_one(partition_in(log), servers, monitor_);
   }
 
   void check_retention(const sim::TraceEvent& traced) {
     for (const auto& host : hosts_) {
-      if (host->node() == traced.node) retention_.take_note(host->node_id(), host->broker(), traced);
+      if (host->node() == traced.node)
+        retention_.take_note(host->node_id(), host->broker(), traced);
     }
   }
 
@@ -323,7 +355,8 @@ class ClusterDeployment final : public KafkaDeployment {
 
   /// Requires: `name` names a broker. A scenario that aims such a fault at a client is rejected.
   BrokerHost& host_of(const std::string& name) const {
-    const auto host = std::find_if(hosts_.begin(), hosts_.end(), [&](const auto& one) { return one->name() == name; });
+    const auto host = std::find_if(hosts_.begin(), hosts_.end(),
+                                   [&](const auto& one) { return one->name() == name; });
     ENSURE(host != hosts_.end());
     return **host;
   }
@@ -332,9 +365,13 @@ class ClusterDeployment final : public KafkaDeployment {
   // recreates.
   void tell_topics_apart() {
     const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
-    state_.sole_topic = [this](const std::string& name) { return sole_topic(state_, name, running_servers(hosts_)); };
+    state_.sole_topic = [this](const std::string& name) {
+      return sole_topic(state_, name, running_servers(hosts_));
+    };
     for (const Topic& topic : spec_.topics) {
-      if (any) state_.remade.stands(topic.name, newest_image(running_servers(hosts_))->topic(topic.name)->id);
+      if (any)
+        state_.remade.stands(topic.name,
+                             newest_image(running_servers(hosts_))->topic(topic.name)->id);
     }
   }
 
@@ -372,7 +409,9 @@ class ClusterDeployment final : public KafkaDeployment {
   HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
   FetchMonitor fetches_;
   RefusalMonitor refusals_;
-  std::optional<checkers::Finding> gap_in_program_;  // The first sequence gap found. It is kept here because a run with a program does not call the cluster's check().
+  // The first sequence gap found. It is kept here because a run with a program does not call the
+  // cluster's check().
+  std::optional<checkers::Finding> gap_in_program_;
   Hosts hosts_;
   PropertyMonitor properties_{state_, hosts_};
   DamageGuard damage_guard_{state_, hosts_};
@@ -388,6 +427,8 @@ class ClusterDeployment final : public KafkaDeployment {
 
 }  // namespace
 
-std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run) { return std::make_unique<ClusterDeployment>(run); }
+std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run) {
+  return std::make_unique<ClusterDeployment>(run);
+}
 
 }  // namespace faultline::harness

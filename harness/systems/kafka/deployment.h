@@ -19,7 +19,9 @@ using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 class KafkaDeployment : public Deployment {
  public:
   /// Requires: `deployment` belongs to a Kafka scenario.
-  static KafkaDeployment& of(Deployment& deployment) { return dynamic_cast<KafkaDeployment&>(deployment); }
+  static KafkaDeployment& of(Deployment& deployment) {
+    return dynamic_cast<KafkaDeployment&>(deployment);
+  }
 
   /// Reports the errors of servers that no fault explains. check() does that too.
   virtual void report_unexpected_errors() = 0;

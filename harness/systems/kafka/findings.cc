@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "checkers/log/examined_log.h"
 #include "checkers/log/check_log.h"
+#include "checkers/log/examined_log.h"
 #include "checkers/log/measure_service.h"
 #include "harness/scenario/text_values.h"
-#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
+#include "harness/systems/kafka/topics/compacted_topics.h"
 
 namespace faultline::harness {
 namespace {
@@ -28,42 +28,50 @@ checkers::LogPromises promises_of(RunState& state) {
 
   // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
   // duplicates.
-  if (!tolerates(scenario, anomaly::duplicate) && std::ranges::count(spec_of(scenario).checks.forbid, anomaly::duplicate) == 0) {
+  if (!tolerates(scenario, anomaly::duplicate) &&
+      std::ranges::count(spec_of(scenario).checks.forbid, anomaly::duplicate) == 0) {
     promises.tolerated.emplace_back(anomaly::duplicate);
     promises.idempotent_processes = state.idempotent_processes;
   }
 
   const auto retains_from = [&](checkers::PartitionIndex partition, std::int64_t offset) {
-    promises.retention.push_back({.partition = partition, .log_start = offset, .deleted_below = offset});
+    promises.retention.push_back(
+        {.partition = partition, .log_start = offset, .deleted_below = offset});
   };
-  for (const auto& [partition, offset] : state.deleted_below) retains_from(state.history_partition(partition), offset);
+  for (const auto& [partition, offset] : state.deleted_below)
+    retains_from(state.history_partition(partition), offset);
   for (const auto& [partition, offset] : state.entered_at) retains_from(partition, offset);
   promise_compaction(state, promises);
 
   promises.produce_p99 = spec_of(scenario).checks.produce_p99;
-  // A producer sends a partition's batches one after the other, so that records of a key keep their order whatever happens.
-  promises.key_order =
-      std::ranges::any_of(spec_of(scenario).producers, [](const Producer& producer) { return producer.keys > 0; });
+  // A producer sends a partition's batches one after the other, so that records of a key keep their
+  // order whatever happens.
+  promises.key_order = std::ranges::any_of(
+      spec_of(scenario).producers, [](const Producer& producer) { return producer.keys > 0; });
   promises.write_bound = spec_of(scenario).liveness.write_stall;
   if (const auto ownership = spec_of(scenario).liveness.ownership)
     promises.ownership_bound = *ownership + longest_timeouts(scenario);
 
-  for (const Pipeline& pipeline : spec_of(scenario).pipelines) promises.exactly_once_groups.push_back(pipeline.name);
+  for (const Pipeline& pipeline : spec_of(scenario).pipelines)
+    promises.exactly_once_groups.push_back(pipeline.name);
   for (const Group& group : spec_of(scenario).groups) {
-    if (may_skip(scenario, group) || std::ranges::count(spec_of(scenario).checks.forbid, anomaly::lost_by_group) > 0)
+    if (may_skip(scenario, group) ||
+        std::ranges::count(spec_of(scenario).checks.forbid, anomaly::lost_by_group) > 0)
       promises.at_least_once_groups.push_back(group.name);
     if (std::ranges::count(spec_of(scenario).checks.forbid, anomaly::redelivered) > 0)
       promises.at_most_once_groups.push_back(group.name);
   }
   for (const Members* group : groups_of(scenario)) {
-    if (std::ranges::count(group->protocols, GroupProtocol::consumer) > 0) promises.member_epoch_groups.push_back(group->name);
+    if (std::ranges::count(group->protocols, GroupProtocol::consumer) > 0)
+      promises.member_epoch_groups.push_back(group->name);
   }
   return promises;
 }
 
 /// Returns the progress that the healed system has failed to make. The result is empty if nothing
 /// is missing.
-LivenessFailure missing_progress(const Scenario& scenario, const GroupLedger& ledger, const Evidence& evidence) {
+LivenessFailure missing_progress(const Scenario& scenario, const GroupLedger& ledger,
+                                 const Evidence& evidence) {
   const std::string bound = format_duration(catch_up_bound(scenario));
   const auto after_healing = [&](LivenessFailure missing) {
     missing.text = bound + " after everything had healed, " + missing.text;
@@ -71,20 +79,27 @@ LivenessFailure missing_progress(const Scenario& scenario, const GroupLedger& le
   };
 
   if (!evidence.set_up)
-    return {"set-up", "the brokers did not start, or the topics could not be created, within " + bound + ", before any fault"};
+    return {"set-up", "the brokers did not start, or the topics could not be created, within " +
+                          bound + ", before any fault"};
   if (const LivenessFailure& missing = evidence.core_failure; !missing.empty()) {
-    return {"majority/" + missing.variant, bound + " after a majority had healed, the rest frozen, " + missing.text,
+    return {"majority/" + missing.variant,
+            bound + " after a majority had healed, the rest frozen, " + missing.text,
             missing.partition};
   }
 
-  if (const LivenessFailure required = ledger.missing_progress(); !required.empty()) return after_healing(required);
+  if (const LivenessFailure required = ledger.missing_progress(); !required.empty())
+    return after_healing(required);
   if (!evidence.clients.have_finished())
-    return {"clients-busy", "clients were still busy with one operation " + bound + " after everything had healed"};
+    return {"clients-busy",
+            "clients were still busy with one operation " + bound + " after everything had healed"};
   if (!evidence.clients.reads().done) {
     return after_healing(
-        {"final-reads", std::to_string(evidence.clients.reads().written) + " partitions had taken a write and " +
-                            std::to_string(evidence.clients.reads().read) + " were read to their end; the last error was: " +
-                            (evidence.clients.reads().last_error.empty() ? "none" : evidence.clients.reads().last_error)});
+        {"final-reads",
+         std::to_string(evidence.clients.reads().written) + " partitions had taken a write and " +
+             std::to_string(evidence.clients.reads().read) +
+             " were read to their end; the last error was: " +
+             (evidence.clients.reads().last_error.empty() ? "none"
+                                                          : evidence.clients.reads().last_error)});
   }
   return after_healing(evidence.not_converged);
 }
@@ -94,12 +109,14 @@ checkers::Verdict seen_inside(RunState& state) {
   checkers::Verdict verdict;
   std::move(state.seen_inside).into(verdict);
   for (Finding& finding : verdict.findings)
-    finding.seen = checkers::Sighting{state.run.since_begin(finding.seen->from), state.run.since_begin(finding.seen->at)};
+    finding.seen = checkers::Sighting{state.run.since_begin(finding.seen->from),
+                                      state.run.since_begin(finding.seen->at)};
   return verdict;
 }
 
 // Every rule set gets a count, so that the report can name the sets that were never applied.
-void count_examined(const RunState& state, const checkers::LogPromises& promises, const Evidence& evidence) {
+void count_examined(const RunState& state, const checkers::LogPromises& promises,
+                    const Evidence& evidence) {
   Run& run = state.run;
   for (const checkers::RuleSet* set : rule_sets::all) run.count(*set, 0);
 
@@ -138,17 +155,21 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   result.is_log = true;
 
   const bool checks_log = spec_of(scenario).checks.log && !run.is_beyond_fault_model();
-  result.log = checks_log ? check_run_log(result.history, promises) : check_run_log(result.history, promises, {});
-  result.service = checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
+  result.log = checks_log ? check_run_log(result.history, promises)
+                          : check_run_log(result.history, promises, {});
+  result.service =
+      checkers::measure_service(result.history, run.since_begin(evidence.clients.stopped_at()));
   count_examined(state, promises, evidence);
 
   run.report(result.log);
   run.report(seen_inside(state));
-  if (const LivenessFailure missing = missing_progress(scenario, state.groups, evidence); !missing.empty()) {
+  if (const LivenessFailure missing = missing_progress(scenario, state.groups, evidence);
+      !missing.empty()) {
     run.report({.anomaly = std::string(anomaly::no_progress),
                 .subject = missing.partition,
                 .sentence = missing.text,
-                .seen = checkers::Sighting{run.since_begin(evidence.proof.from), run.since_begin(evidence.proof.at)},
+                .seen = checkers::Sighting{run.since_begin(evidence.proof.from),
+                                           run.since_begin(evidence.proof.at)},
                 .variant = missing.variant});
   }
   report_unexpected_errors(state);
@@ -157,35 +178,50 @@ void collect_findings(RunState& state, const Evidence& evidence) {
     run.report({.anomaly = std::string(anomaly::vacuous), .sentence = std::move(what)});
   };
   if (evidence.set_up && !evidence.clients.have_achieved()) {
-    too_little(std::string("during the workload no record was acknowledged to a client, and none was read") +
-               (spec_of(scenario).producers.empty() ? ": the scenario has no [[producer]]" : ""));
+    too_little(
+        std::string(
+            "during the workload no record was acknowledged to a client, and none was read") +
+        (spec_of(scenario).producers.empty() ? ": the scenario has no [[producer]]" : ""));
   }
-  for (const std::string& unmet : checkers::unmet(spec_of(scenario).checks.require, result.log.vacuity)) {
+  for (const std::string& unmet :
+       checkers::unmet(spec_of(scenario).checks.require, result.log.vacuity)) {
     too_little(unmet);
   }
 
-  const auto require_often = [&](std::uint64_t times, std::int64_t required, std::string_view what) {
+  const auto require_often = [&](std::uint64_t times, std::int64_t required,
+                                 std::string_view what) {
     if (times >= static_cast<std::uint64_t>(required)) return;
     too_little(say("{} {} times, {} are required", what, times, required));
   };
   const std::uint64_t demanded = result.metric("partitions_demanded");
-  const bool tests_majority = evidence.set_up && spec_of(scenario).liveness.core == CoreKind::majority;
-  if (tests_majority && demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded))
-    too_little(
-        say("{} partitions had to make progress with the majority, {} are required", demanded, spec_of(scenario).liveness.min_demanded));
+  const bool tests_majority =
+      evidence.set_up && spec_of(scenario).liveness.core == CoreKind::majority;
+  if (tests_majority &&
+      demanded < static_cast<std::uint64_t>(spec_of(scenario).liveness.min_demanded))
+    too_little(say("{} partitions had to make progress with the majority, {} are required",
+                   demanded, spec_of(scenario).liveness.min_demanded));
 
-  require_often(evidence.retention.deletions(), spec_of(scenario).checks.min_deletions, "retention has deleted");
-  require_often(evidence.retention.started_over(), spec_of(scenario).checks.min_started_over, "followers have started over");
-  require_often(evidence.retention.compactions(), spec_of(scenario).checks.min_compactions, "logs were compacted");
-  require_often(evidence.retention.disks_freed(), spec_of(scenario).checks.min_disks_freed, "full disks had room again");
-  require_often(state.groups.assignments, spec_of(scenario).checks.min_assignments, "members were given partitions");
-  require_often(state.groups.commits, spec_of(scenario).checks.min_commits, "offsets were committed");
-  require_often(state.groups.transactions, spec_of(scenario).checks.min_transactions, "transactions were committed");
+  require_often(evidence.retention.deletions(), spec_of(scenario).checks.min_deletions,
+                "retention has deleted");
+  require_often(evidence.retention.started_over(), spec_of(scenario).checks.min_started_over,
+                "followers have started over");
+  require_often(evidence.retention.compactions(), spec_of(scenario).checks.min_compactions,
+                "logs were compacted");
+  require_often(evidence.retention.disks_freed(), spec_of(scenario).checks.min_disks_freed,
+                "full disks had room again");
+  require_often(state.groups.assignments, spec_of(scenario).checks.min_assignments,
+                "members were given partitions");
+  require_often(state.groups.commits, spec_of(scenario).checks.min_commits,
+                "offsets were committed");
+  require_often(state.groups.transactions, spec_of(scenario).checks.min_transactions,
+                "transactions were committed");
   if (state.security != nullptr) {
     require_often(std::min(state.security->attempts_passed, state.security->attempts_refused),
-                  spec_of(scenario).checks.min_access_attempts, "users' attempts have both passed and been refused");
+                  spec_of(scenario).checks.min_access_attempts,
+                  "users' attempts have both passed and been refused");
   }
-  require_often(state.remade.count(), spec_of(scenario).checks.min_recreated, "topics were made again");
+  require_often(state.remade.count(), spec_of(scenario).checks.min_recreated,
+                "topics were made again");
 }
 
 }  // namespace faultline::harness

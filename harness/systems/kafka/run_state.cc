@@ -27,19 +27,23 @@ checkers::PartitionIndex RunState::history_partition(const TopicPartition& parti
   return entry->second;
 }
 
-checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition, const Uuid& topic_id) {
-  return remade.any() ? recorder.partition(remade.subject(partition, topic_id)) : history_partition(partition);
+checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition,
+                                                     const Uuid& topic_id) {
+  return remade.any() ? recorder.partition(remade.subject(partition, topic_id))
+                      : history_partition(partition);
 }
 
 checkers::LogRecord RunState::history_record(const client::ConsumerRecord& record) {
   const Bytes payload = payload_of(record);
-  const std::optional<std::int64_t> number = is_as_labelled(record) ? read_payload(payload) : std::nullopt;
+  const std::optional<std::int64_t> number =
+      is_as_labelled(record) ? read_payload(payload) : std::nullopt;
   const checkers::PartitionIndex partition = history_partition(record.partition, record.topic_id);
   if (number) note_read(partition, *number);
   return {partition, record.offset, number ? *number : number_of_garbage(payload)};
 }
 
-std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& partition, std::int64_t offset) {
+std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& partition,
+                                                        std::int64_t offset) {
   const checkers::PartitionIndex newest = history_partition(partition);
   std::vector<checkers::LogRecord> records{{newest, offset}};
   if (!remade.any()) return records;
@@ -82,40 +86,49 @@ void RunState::name_sender(std::uint32_t number, const std::string& client) {
 void RunState::report(std::vector<checkers::Finding> findings) {
   if (run.is_beyond_fault_model()) return;
   for (checkers::Finding& finding : findings) {
-    finding.seen = checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};
+    finding.seen =
+        checkers::Sighting{auditing ? Time{} : after(now(), -sighting_background), now()};
   }
   seen_inside.add(std::move(findings));
 }
 
-void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings, std::uint64_t things) {
+void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings,
+                      std::uint64_t things) {
   run.count(set, things);
   report(std::move(findings));
 }
 
 void RunState::check_error(const std::string& node, const client::ClientError& error) {
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
-  const bool nonsense = error.is_transport() && (error.transport == Errc::malformed || error.transport == Errc::unsupported ||
-                                                 error.transport == Errc::internal);
+  const bool nonsense = error.is_transport() &&
+                        (error.transport == Errc::malformed ||
+                         error.transport == Errc::unsupported || error.transport == Errc::internal);
   if (unforeseen || nonsense) unexpected_error_at(node, error);
 }
 
-void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error, const std::string& context) {
-  const std::string_view code = error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
+void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error,
+                                   const std::string& context) {
+  const std::string_view code =
+      error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
   unexpected_error(node, "client-error/" + std::string(code), context + to_string(error));
 }
 
 std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {
   std::vector<TopicPartition> partitions;
   for (const Topic& topic : spec_of(scenario).topics) {
-    if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end()) continue;
-    for (std::int64_t i = 0; i < topic.partitions.high; ++i) partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
+    if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end())
+      continue;
+    for (std::int64_t i = 0; i < topic.partitions.high; ++i)
+      partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
   }
   return partitions;
 }
 
-client::ClusterConfig RunState::cluster_config(const std::string& client_id, Duration request_timeout) const {
+client::ClusterConfig RunState::cluster_config(const std::string& client_id,
+                                               Duration request_timeout) const {
   client::ClusterConfig config;
-  for (const std::string& broker : broker_names(scenario)) config.bootstrap.push_back({broker, broker_port});
+  for (const std::string& broker : broker_names(scenario))
+    config.bootstrap.push_back({broker, broker_port});
   config.connection.client_id = client_id;
   config.connection.request_timeout = request_timeout;
   config.connection.setup_timeout = request_timeout;
@@ -126,9 +139,11 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id, Dur
   return config;
 }
 
-client::ClusterConfig RunState::application_config(const std::string& client_id, Duration request_timeout) const {
+client::ClusterConfig RunState::application_config(const std::string& client_id,
+                                                   Duration request_timeout) const {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
-  if (spec.old_versions) sample_versions(config.connection, client_source(client_id).stream("versions"));
+  if (spec.old_versions)
+    sample_versions(config.connection, client_source(client_id).stream("versions"));
   if (!is_like_kafka(scenario)) return config;
   const client::ClusterConfig java;
   config.connection.setup_timeout = java.connection.setup_timeout;
@@ -138,10 +153,12 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
   return config;
 }
 
-std::string_view RunState::topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
+std::string_view RunState::topic_setting(std::string_view topic, std::string_view key,
+                                         std::string_view broker_key,
                                          std::string_view standard) const {
   if (const auto made = made_topics.find(topic); made != made_topics.end()) {
-    if (const auto own = made->second.find(std::string(key)); own != made->second.end()) return own->second;
+    if (const auto own = made->second.find(std::string(key)); own != made->second.end())
+      return own->second;
   }
   return harness::topic_setting(scenario, topic, key, broker_key, standard);
 }
@@ -149,7 +166,8 @@ std::string_view RunState::topic_setting(std::string_view topic, std::string_vie
 bool RunState::syncs(const std::string& topic) const {
   // A test's topic may have had a different flush.messages value earlier.
   const auto made = made_topics.find(topic);
-  return harness::syncs(scenario, topic) && (made == made_topics.end() || !made->second.contains("flush.messages"));
+  return harness::syncs(scenario, topic) &&
+         (made == made_topics.end() || !made->second.contains("flush.messages"));
 }
 
 std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
@@ -157,7 +175,8 @@ std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
 }
 
 bool RunState::allows_unclean_election(const std::string& topic) const {
-  return topic_setting(topic, "unclean.leader.election.enable", "unclean.leader.election.enable", "false") == "true";
+  return topic_setting(topic, "unclean.leader.election.enable", "unclean.leader.election.enable",
+                       "false") == "true";
 }
 
 std::vector<checkers::RecordAt> RunState::acknowledged_in(const TopicPartition& partition) const {

@@ -22,12 +22,12 @@
 #include "checkers/invariants/log_invariants.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/faults/damage_ledger.h"
-#include "harness/systems/kafka/workloads/group_ledger.h"
 #include "harness/systems/kafka/monitors/rule_sets.h"
+#include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/remade_topics.h"
 #include "harness/systems/kafka/topics/setting_changes.h"
-#include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/workloads/client_history.h"
+#include "harness/systems/kafka/workloads/group_ledger.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
@@ -61,7 +61,8 @@ struct RunState final : ClientHistory {
   checkers::LogRecord history_record(const client::ConsumerRecord& record) override;
   /// Returns the positions to record for a consumer that seeks to `offset`. The consumer does not
   /// know which incarnation of the topic it will read.
-  std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition, std::int64_t offset);
+  std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition,
+                                                std::int64_t offset);
   /// Notes that a record was read from `partition`. Call it before the poll is completed.
   void note_read(checkers::PartitionIndex partition, std::int64_t number);
   /// Notes that `node` is about to delete and recreate the topic, which invalidates what is known
@@ -77,34 +78,41 @@ struct RunState final : ClientHistory {
     unexpected_errors.push_back({now(), node, std::move(variant), std::move(what)});
   }
   /// Records an unexpected error that a client got. `context` begins the sentence.
-  void unexpected_error_at(const std::string& node, const client::ClientError& error, const std::string& context = {});
+  void unexpected_error_at(const std::string& node, const client::ClientError& error,
+                           const std::string& context = {});
   /// Records the findings of a white-box check that has just run.
   void report(std::vector<checkers::Finding> findings);
   /// Records the findings too, and counts that the rules of `set` were applied to `things` items.
-  void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings, std::uint64_t things = 1);
+  void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings,
+              std::uint64_t things = 1);
   /// Notes errors that a client must never see, whatever the faults.
   void check_error(const std::string& node, const client::ClientError& error);
   /// All partitions of those topics (of all topics if there are none), in order.
   std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
-  client::ClusterConfig cluster_config(const std::string& client_id, Duration request_timeout) const;
+  client::ClusterConfig cluster_config(const std::string& client_id,
+                                       Duration request_timeout) const;
   /// Like cluster_config(), for a client of the workload, which behaves as the scenario's `like`
   /// says.
-  client::ClusterConfig application_config(const std::string& client_id, Duration request_timeout) const;
+  client::ClusterConfig application_config(const std::string& client_id,
+                                           Duration request_timeout) const;
   /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
   /// Returns the acknowledged records of a partition, by offset.
   std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
-  RandomSource client_source(const std::string& node) const { return world.root_random().child("client").child(node); }
+  RandomSource client_source(const std::string& node) const {
+    return world.root_random().child("client").child(node);
+  }
 
-  std::string_view topic_setting(std::string_view topic, std::string_view key, std::string_view broker_key,
-                                 std::string_view standard) const;
+  std::string_view topic_setting(std::string_view topic, std::string_view key,
+                                 std::string_view broker_key, std::string_view standard) const;
 
   // White-box checks run ten times a second, and the fault that led to a finding usually lasted
   // some seconds.
   static constexpr Duration sighting_background = 5s;
-  static constexpr std::uint32_t findings_spelled_out = 8;  // The number of findings per anomaly that are reported in full.
+  /// The number of findings per anomaly that are reported in full.
+  static constexpr std::uint32_t findings_spelled_out = 8;
 
   // Constant after construction.
   Run& run;
@@ -118,13 +126,15 @@ struct RunState final : ClientHistory {
 
   // Volatile.
   std::vector<UnexpectedError> unexpected_errors;
-  checkers::FindingList seen_inside;  // The times in these findings count from the start of the run.
+  /// The times in these findings count from the start of the run.
+  checkers::FindingList seen_inside;
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
   /// Deletion was requested up to this offset, so records below it are no longer expected.
   std::map<TopicPartition, std::int64_t> deleted_below;
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
-  /// The settings of the topics that clients have made during the run, by topic. topic_setting() looks here first.
+  /// The settings of the topics that clients have made during the run, by topic. topic_setting()
+  /// looks here first.
   std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
   SettingChanges settings;
   GroupLedger groups;
@@ -153,13 +163,15 @@ struct RunState final : ClientHistory {
   /// logs have been read in full, because the broker may restart with its old log and drop it only
   /// later.
   std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
-  /// What leaders have proposed for an ISR: the partition, its partition epoch, and the broker epoch of the member.
+  /// What leaders have proposed for an ISR: the partition, its partition epoch, and the broker
+  /// epoch of the member.
   std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::int32_t next_process = 0;
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.
-  bool stopping = false;  // If this is set, clients finish their current operations and begin no new operations.
+  /// If this is set, clients finish their current operations and begin no new operations.
+  bool stopping = false;
   bool auditing = false;  // Whether all servers have lost power for the last time.
 };
 

@@ -4,8 +4,8 @@
 
 #include "broker/catalog/catalog.h"
 #include "harness/systems/kafka/built_in_scenarios.h"
-#include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/explain/explainer.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -18,8 +18,9 @@ Catalog KafkaSystem::kafka_catalog() {
                   .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}}};
 
   // Only ApplicationSystem can run a scenario with programs.
-  std::erase_if(catalog.scenarios,
-                [](const ScenarioFile& file) { return file.text.find("\n[[program]]") != std::string_view::npos; });
+  std::erase_if(catalog.scenarios, [](const ScenarioFile& file) {
+    return file.text.find("\n[[program]]") != std::string_view::npos;
+  });
   return catalog;
 }
 
@@ -39,8 +40,10 @@ bool KafkaSystem::can_reach(const Probe& probe, const Scenario& scenario) const 
 
 std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scenario) const {
   std::vector<ExternalProgram> programs;
-  if (has_program_brokers(scenario)) programs.push_back(external_program(spec_of(scenario).cluster.program));
-  for (const Program& program : spec_of(scenario).programs) programs.push_back(external_program(program));
+  if (has_program_brokers(scenario))
+    programs.push_back(external_program(spec_of(scenario).cluster.program));
+  for (const Program& program : spec_of(scenario).programs)
+    programs.push_back(external_program(program));
   return programs;
 }
 
@@ -53,11 +56,14 @@ Spec KafkaSystem::default_spec() const { return Spec(KafkaSpec()); }
 std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& sampled) const {
   const KafkaSpec& spec = spec_of(sampled);
   std::vector<std::string> settings{fmt::format("brokers={}", spec.cluster.brokers.low)};
-  if (spec.like != Like::faultline) settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
-  if (has_program_brokers(sampled)) settings.insert(settings.begin(), "the real program " + spec.cluster.program.command.front());
+  if (spec.like != Like::faultline)
+    settings.insert(settings.begin(), fmt::format("like={}", name_of(spec.like)));
+  if (has_program_brokers(sampled))
+    settings.insert(settings.begin(), "the real program " + spec.cluster.program.command.front());
   for (const auto& [key, value] : spec.cluster.config) settings.push_back(key + "=" + value.text);
   for (const Topic& topic : spec.topics) {
-    for (const auto& [key, value] : topic.config) settings.push_back(topic.name + ": " + key + "=" + value.text);
+    for (const auto& [key, value] : topic.config)
+      settings.push_back(topic.name + ": " + key + "=" + value.text);
   }
   return settings;
 }
@@ -65,8 +71,8 @@ std::vector<std::string> KafkaSystem::settings_in_words(const Scenario& sampled)
 std::vector<reports::Row> KafkaSystem::setup_rows(const Scenario& sampled) const {
   std::vector<std::string> topics;
   for (const Topic& topic : spec_of(sampled).topics) {
-    topics.push_back(
-        fmt::format("{} (partitions {}, replicas {})", topic.name, topic.partitions.low, replication_of(sampled, topic)));
+    topics.push_back(fmt::format("{} (partitions {}, replicas {})", topic.name,
+                                 topic.partitions.low, replication_of(sampled, topic)));
   }
   return {reports::list_row("voters", voter_names(sampled)), reports::list_row("topics", topics)};
 }

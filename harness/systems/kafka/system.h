@@ -1,4 +1,5 @@
-// Kafka as a system under test: our broker, with producers, consumers, groups, pipelines and admins as its workload.
+// Kafka as a system under test: our broker, with producers, consumers, groups, pipelines and admins
+// as its workload.
 //
 //   spec/        its tables of a scenario's file: keys, checks, drawing, shrinking
 //   workloads/   the clients
@@ -28,7 +29,8 @@ class KafkaSystem : public System {
 
   std::vector<Division> divisions() const override;
   std::vector<std::string> needs(const Scenario& scenario) const override;
-  bool may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const override;
+  bool may_shrink_to(const Scenario& smaller, const Scenario& scenario,
+                     std::string_view rule) const override;
   void drop_requirements(Scenario& scenario) const override;
   void forbid_loss(Scenario& scenario) const override;
 
@@ -44,7 +46,8 @@ class KafkaSystem : public System {
   const Explainer* explainer() const override;
 
  private:
-  /// Checks a scenario that has a [[program]]. Only the subclass in harness/programs/application can run one.
+  /// Checks a scenario that has a [[program]]. Only the subclass in harness/programs/application
+  /// can run one.
   virtual void check_programs(const Scenario& scenario, Problems& problems) const;
 };
 

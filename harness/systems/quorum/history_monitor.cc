@@ -13,9 +13,11 @@ namespace {
 // This time is enough for newly started servers to elect a leader and to commit.
 constexpr Duration founding_time = 5s;
 
-constexpr checkers::RuleSet followed_entries{"entries compared with their leader's history",
-                                             {checkers::anomaly::histories_mixed, checkers::anomaly::history_discarded}};
-constexpr checkers::RuleSet diverged_servers{"servers that had to report another history", {checkers::anomaly::history_hidden}};
+constexpr checkers::RuleSet followed_entries{
+    "entries compared with their leader's history",
+    {checkers::anomaly::histories_mixed, checkers::anomaly::history_discarded}};
+constexpr checkers::RuleSet diverged_servers{"servers that had to report another history",
+                                             {checkers::anomaly::history_hidden}};
 
 struct BodyHash {
   std::uint64_t operator()(const raft::NewLeader& body) const { return body.incarnation.low; }
@@ -28,12 +30,14 @@ struct BodyHash {
 };
 
 std::uint64_t hash_with(std::uint64_t previous, const raft::Entry& entry) {
-  const std::uint64_t content = std::visit(BodyHash(), entry.body) + static_cast<std::uint64_t>(entry.at.term.value());
+  const std::uint64_t content =
+      std::visit(BodyHash(), entry.body) + static_cast<std::uint64_t>(entry.at.term.value());
   return mix64(previous ^ 0x9e3779b97f4a7c15u, content ^ 0xd6e8feb86659fd93u) + previous;
 }
 
 raft::Incarnation leader_of(const raft::Lineage& lineage, raft::Term term) {
-  const auto start = std::ranges::lower_bound(lineage.terms, term, {}, [](const raft::TermStart& one) { return one.at.term; });
+  const auto start = std::ranges::lower_bound(
+      lineage.terms, term, {}, [](const raft::TermStart& one) { return one.at.term; });
   return start == lineage.terms.end() ? raft::Incarnation() : start->leader;
 }
 
@@ -51,7 +55,9 @@ HistoryMonitor::HistoryMonitor(Run& run, Servers running)
     : run_(run), running_(std::move(running)), may_fork_(may_fork(run.scenario)) {}
 
 void HistoryMonitor::watch(const std::string& server, quorum::Node& node) {
-  const auto replaces_disk = [](const FaultSpec& fault) { return is_of_operator(fault.kind) || fault.kind == FaultKind::wipe; };
+  const auto replaces_disk = [](const FaultSpec& fault) {
+    return is_of_operator(fault.kind) || fault.kind == FaultKind::wipe;
+  };
   if (std::ranges::none_of(run_.scenario.faults, replaces_disk)) return;
 
   // The entries on the disk were checked when they were appended, or come from a command such as
@@ -65,16 +71,21 @@ void HistoryMonitor::watch(const std::string& server, quorum::Node& node) {
   }
   if (kept_.contains(server) && !contains(log.hashes.back(), kept_.at(server))) forget(server);
 
-  node.on_step([this, server](const raft::Core& stepping, const raft::Effects& effects) { stepped(server, stepping, effects); });
+  node.on_step([this, server](const raft::Core& stepping, const raft::Effects& effects) {
+    stepped(server, stepping, effects);
+  });
 }
 
 HistoryMonitor::Log HistoryMonitor::log_after_snapshot(const raft::Core& core) const {
   const raft::Position last = core.snapshot().last;
   const auto replaced = authored_.find({leader_of(core.snapshot().lineage, last.term), last.index});
-  return {.base = last.index, .hashes = {replaced == authored_.end() ? 0 : replaced->second}, .commit = last.index};
+  return {.base = last.index,
+          .hashes = {replaced == authored_.end() ? 0 : replaced->second},
+          .commit = last.index};
 }
 
-void HistoryMonitor::add_authentic(const raft::Core& core, const raft::Position& at, Hash previous, Hash hash) {
+void HistoryMonitor::add_authentic(const raft::Core& core, const raft::Position& at, Hash previous,
+                                   Hash hash) {
   if (!authentic_.try_emplace(hash, Link{previous, at.index}).second) return;
   authored_[{leader_of(*core.history().lineage, at.term), at.index}] = hash;
 }
@@ -84,13 +95,15 @@ void HistoryMonitor::add_authentic(const raft::Core& core, const raft::Position&
 bool HistoryMonitor::contains(Hash log, Hash prefix) const {
   const auto wanted = authentic_.find(prefix);
   if (wanted == authentic_.end()) return prefix == 0;
-  for (auto link = authentic_.find(log); link != authentic_.end(); link = authentic_.find(link->second.previous)) {
+  for (auto link = authentic_.find(log); link != authentic_.end();
+       link = authentic_.find(link->second.previous)) {
     if (link->second.index <= wanted->second.index) return link == wanted;
   }
   return false;
 }
 
-void HistoryMonitor::stepped(const std::string& server, const raft::Core& core, const raft::Effects& effects) {
+void HistoryMonitor::stepped(const std::string& server, const raft::Core& core,
+                             const raft::Effects& effects) {
   follow_writes(server, core, effects.writes);
   check_acknowledgements(server, effects);
 
@@ -102,14 +115,17 @@ void HistoryMonitor::stepped(const std::string& server, const raft::Core& core, 
   }
 }
 
-void HistoryMonitor::follow_writes(const std::string& server, const raft::Core& core, const raft::Writes& writes) {
+void HistoryMonitor::follow_writes(const std::string& server, const raft::Core& core,
+                                   const raft::Writes& writes) {
   Log& log = logs_.at(server);
   if (writes.reset_log || writes.truncate_to) {
     if (writes.reset_log) log = log_after_snapshot(core);
-    if (writes.truncate_to) log.hashes.resize(static_cast<std::size_t>(*writes.truncate_to - log.base) + 1);
+    if (writes.truncate_to)
+      log.hashes.resize(static_cast<std::size_t>(*writes.truncate_to - log.base) + 1);
     log.commit_before_append.reset();
     if (run_.is_beyond_fault_model() && !contains(log.hashes.back(), kept_[server]))
-      report(checkers::anomaly::history_discarded, server, "has replaced committed entries by those of another history");
+      report(checkers::anomaly::history_discarded, server,
+             "has replaced committed entries by those of another history");
   }
   if (writes.append.empty()) return;
 
@@ -119,26 +135,34 @@ void HistoryMonitor::follow_writes(const std::string& server, const raft::Core& 
     const bool is_mixed = !core.leads() && !authentic_.contains(hash);
     if (is_mixed && run_.is_beyond_fault_model()) {
       report(checkers::anomaly::histories_mixed, server,
-             fmt::format("has appended entry {} of one history to the log of another", to_string(entry.at)));
+             fmt::format("has appended entry {} of one history to the log of another",
+                         to_string(entry.at)));
     }
     add_authentic(core, entry.at, previous, hash);
   }
-  if (core.leads()) led_[{core.self().node, core.term()}][core.config().incarnation] = log.hashes.back();
-  if (!core.leads() && run_.is_beyond_fault_model()) run_.count(followed_entries, writes.append.size());
-  if (!log.commit_before_append) log.commit_before_append = {writes.append.back().at.index, log.at(core.commit_index())};
+  if (core.leads())
+    led_[{core.self().node, core.term()}][core.config().incarnation] = log.hashes.back();
+  if (!core.leads() && run_.is_beyond_fault_model())
+    run_.count(followed_entries, writes.append.size());
+  if (!log.commit_before_append)
+    log.commit_before_append = {writes.append.back().at.index, log.at(core.commit_index())};
 }
 
-void HistoryMonitor::check_acknowledgements(const std::string& server, const raft::Effects& effects) {
+void HistoryMonitor::check_acknowledgements(const std::string& server,
+                                            const raft::Effects& effects) {
   if (!run_.is_beyond_fault_model()) return;
   const Log& log = logs_.at(server);
   for (const raft::Message& message : effects.send) {
     const auto* const accepted = std::get_if<raft::AppendAccepted>(&message.body);
     if (accepted == nullptr || accepted->received < log.base) continue;
-    const auto has_it = [&](const auto& leader) { return contains(leader.second, log.at(accepted->received)); };
+    const auto has_it = [&](const auto& leader) {
+      return contains(leader.second, log.at(accepted->received));
+    };
     if (std::ranges::any_of(led_[{message.to.node, message.term}], has_it)) continue;
-    report(checkers::anomaly::histories_mixed, server,
-           fmt::format("has acknowledged entry {} to node {}, which leads term {} of another history", accepted->received.value(),
-                       message.to.node.value(), message.term.value()));
+    report(
+        checkers::anomaly::histories_mixed, server,
+        fmt::format("has acknowledged entry {} to node {}, which leads term {} of another history",
+                    accepted->received.value(), message.to.node.value(), message.term.value()));
   }
 }
 
@@ -161,7 +185,8 @@ void HistoryMonitor::tick() {
   for (const Server& server : running_()) {
     const std::vector<std::int32_t> others = server.node->nodes_of_other_histories();
     if (others.empty()) continue;
-    report(checkers::anomaly::history_false_alarm, server.name, fmt::format("says that node {} has another history", others[0]));
+    report(checkers::anomaly::history_false_alarm, server.name,
+           fmt::format("says that node {} has another history", others[0]));
   }
 }
 
@@ -178,29 +203,38 @@ std::optional<std::pair<std::string, std::string>> HistoryMonitor::find_hidden()
     }
     if (others.empty()) continue;
 
-    const std::size_t configured = node.config().bootstrap.size() + 1 - node.config().bootstrap.count(node.config().self.node);
+    const std::size_t configured =
+        node.config().bootstrap.size() + 1 - node.config().bootstrap.count(node.config().self.node);
     const bool follows = node.core().leader() && !node.core().leads();
     if (!follows && node.nodes_of_other_histories().empty())
-      return std::pair(server.name, fmt::format("does not say that {} has another history", others.front()));
+      return std::pair(server.name,
+                       fmt::format("does not say that {} has another history", others.front()));
     const bool is_outnumbered = !follows && others.size() > configured / 2;
     if (server.serves && (node.is_left_out() || is_outnumbered))
-      return std::pair(server.name, fmt::format("serves clients beside the other history of {}", fmt::join(others, " and ")));
+      return std::pair(server.name, fmt::format("serves clients beside the other history of {}",
+                                                fmt::join(others, " and ")));
   }
   return std::nullopt;
 }
 
 void HistoryMonitor::settle() {
   run_.world.run_for(founding_time);
-  run_.wait_until([this] { return !find_hidden(); }, after(run_.world.now(), run_.scenario.liveness_bound));
-  if (const auto hidden = find_hidden()) report(checkers::anomaly::history_hidden, hidden->first, hidden->second);
+  run_.wait_until([this] { return !find_hidden(); },
+                  after(run_.world.now(), run_.scenario.liveness_bound));
+  if (const auto hidden = find_hidden())
+    report(checkers::anomaly::history_hidden, hidden->first, hidden->second);
 
-  const auto has_met_other = [](const Server& server) { return !server.node->nodes_of_other_histories().empty(); };
-  run_.count(diverged_servers, static_cast<std::uint64_t>(std::ranges::count_if(running_(), has_met_other)));
+  const auto has_met_other = [](const Server& server) {
+    return !server.node->nodes_of_other_histories().empty();
+  };
+  run_.count(diverged_servers,
+             static_cast<std::uint64_t>(std::ranges::count_if(running_(), has_met_other)));
 }
 
 // Reports only the first finding, because every later step would also be reported once two
 // histories are mixed.
-void HistoryMonitor::report(std::string_view anomaly, const std::string& server, const std::string& what) {
+void HistoryMonitor::report(std::string_view anomaly, const std::string& server,
+                            const std::string& what) {
   if (std::exchange(has_reported_, true)) return;
   run_.report({.anomaly = std::string(anomaly), .sentence = server + " " + what});
 }

@@ -1,8 +1,8 @@
 // HistoryMonitor checks the rules that must hold whatever an operator has done. No server mixes two
 // histories, abandons its own history, or hides that it has seen a different history.
 //
-// It does not trust the servers' own comparison. It gives each entry the hash of the whole log up to there, so the logs of all
-// leaders form a tree, and two histories are two branches of it.
+// It does not trust the servers' own comparison. It gives each entry the hash of the whole log up
+// to there, so the logs of all leaders form a tree, and two histories are two branches of it.
 #pragma once
 
 #include <cstdint>
@@ -77,8 +77,10 @@ class HistoryMonitor {
 
   // Volatile.
   std::map<Hash, Link> authentic_;  // The logs that leaders have written.
-  std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;  // An index of authentic_, which is used to find the log that a snapshot has replaced.
-  std::map<std::pair<raft::NodeId, raft::Term>, std::map<raft::Incarnation, Hash>> led_;  // The last log of each leader.
+  /// An index of authentic_, which is used to find the log that a snapshot has replaced.
+  std::map<std::pair<raft::Incarnation, raft::Index>, Hash> authored_;
+  /// The last log of each leader.
+  std::map<std::pair<raft::NodeId, raft::Term>, std::map<raft::Incarnation, Hash>> led_;
   std::map<std::string, Log> logs_;
   std::map<std::string, Hash> kept_;  // The committed log that each server has on its disk.
   bool has_reported_ = false;

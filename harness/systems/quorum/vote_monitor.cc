@@ -11,7 +11,9 @@ checkers::Elector elector(const raft::ReplicaKey& key) {
   return {.node = key.node.value(), .directory = key.directory.high ^ key.directory.low};
 }
 
-checkers::LogPosition position(const raft::Position& at) { return {.term = at.term.value(), .index = at.index.value()}; }
+checkers::LogPosition position(const raft::Position& at) {
+  return {.term = at.term.value(), .index = at.index.value()};
+}
 
 }  // namespace
 
@@ -24,9 +26,12 @@ void VoteMonitor::stepped(const raft::Core& core, const raft::Effects& effects) 
 std::vector<checkers::Examined> VoteMonitor::examined() const {
   using namespace checkers::anomaly;
   return {checkers::examined({"votes for another node", {vote_for_older_log}}, votes_given_),
-          checkers::examined({"messages with a vote", {two_votes_in_term, vote_not_durable}}, votes_told_),
+          checkers::examined({"messages with a vote", {two_votes_in_term, vote_not_durable}},
+                             votes_told_),
           checkers::examined({"changes of the voters", {voters_changed_too_early}}, voter_changes_),
-          checkers::examined({"commits of the quorum's leader", {committed_of_older_term, committed_by_minority}}, commits_)};
+          checkers::examined(
+              {"commits of the quorum's leader", {committed_of_older_term, committed_by_minority}},
+              commits_)};
 }
 
 // A vote counts only after it was sent to another node, because an earlier crash may undo the vote.
@@ -53,19 +58,25 @@ void VoteMonitor::check_votes(const raft::Core& core, const raft::Effects& effec
     if (!grants && !stands) continue;
     ++votes_told_;
     report_(watch_.promises(self, message.term.value(), grants ? elector(message.to) : self));
-    if (message.term == core.term()) report_(checkers::check_vote_told(self, message.term.value(), core.vote_is_durable()));
+    if (message.term == core.term())
+      report_(checkers::check_vote_told(self, message.term.value(), core.vote_is_durable()));
   }
 }
 
 void VoteMonitor::check_voters(const raft::Core& core, const raft::Effects& effects) {
-  const auto changes_voters = [](const raft::Entry& entry) { return std::holds_alternative<raft::VotersChanged>(entry.body); };
-  if (!core.leads() || effects.writes.append.empty() || !changes_voters(effects.writes.append.back())) return;
+  const auto changes_voters = [](const raft::Entry& entry) {
+    return std::holds_alternative<raft::VotersChanged>(entry.body);
+  };
+  if (!core.leads() || effects.writes.append.empty() ||
+      !changes_voters(effects.writes.append.back()))
+    return;
   const raft::Index commit = core.commit_index();
   std::int64_t open_changes = 0;
   for (raft::Index at = raft::next_after(commit); at < core.log().last().index; ++at)
     open_changes += changes_voters(core.log().at(at)) ? 1 : 0;
   ++voter_changes_;
-  report_(checkers::check_voter_change(elector(core.self()), core.term().value(), position({*core.log().term_at(commit), commit}),
+  report_(checkers::check_voter_change(elector(core.self()), core.term().value(),
+                                       position({*core.log().term_at(commit), commit}),
                                        open_changes));
 }
 
@@ -77,13 +88,15 @@ void VoteMonitor::check_log(const raft::Core& core) {
     mark.durable = {*term, durable};
     watch_.persists(elector(core.self()), position(mark.durable));
   }
-  if (std::exchange(mark.commit, core.commit_index()) >= core.commit_index() || !core.leads()) return;
+  if (std::exchange(mark.commit, core.commit_index()) >= core.commit_index() || !core.leads())
+    return;
   const std::optional<raft::Term> committed = core.log().term_at(core.commit_index());
   if (!committed) return;
   std::vector<checkers::Elector> voters;
   for (const raft::Voter& voter : core.voters()) voters.push_back(elector(voter.key));
   ++commits_;
-  report_(watch_.commits(elector(core.self()), core.term().value(), position({*committed, core.commit_index()}), voters));
+  report_(watch_.commits(elector(core.self()), core.term().value(),
+                         position({*committed, core.commit_index()}), voters));
 }
 
 }  // namespace faultline::harness

@@ -17,7 +17,8 @@ namespace faultline::harness {
 class VoteMonitor {
  public:
   /// `report` is called in the middle of a step: it must not suspend.
-  explicit VoteMonitor(std::function<void(std::vector<checkers::Finding>)> report) : report_(std::move(report)) {}
+  explicit VoteMonitor(std::function<void(std::vector<checkers::Finding>)> report)
+      : report_(std::move(report)) {}
 
   /// Call this after a node's step, before any other node learns of the step. Does not suspend.
   void stepped(const raft::Core& core, const raft::Effects& effects);

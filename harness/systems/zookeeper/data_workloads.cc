@@ -1,4 +1,5 @@
-// The workloads that read and write znodes: register, multi, queue, read, watch, secrets and reconfig.
+// The workloads that read and write znodes: register, multi, queue, read, watch, secrets and
+// reconfig.
 #include <algorithm>
 
 #include "base/text.h"
@@ -16,7 +17,8 @@ constexpr linearizability::Key account_count = 3;
 constexpr std::size_t queue_length = 5;  // Clients remove items when the queue is longer than this.
 
 linearizability::Value value_in(const zookeeper::Data& data) {
-  return data ? integer_value<linearizability::Value>(as_text(*data)).value_or(-1) : linearizability::nil;
+  return data ? integer_value<linearizability::Value>(as_text(*data)).value_or(-1)
+              : linearizability::nil;
 }
 
 std::optional<ZnodeOutput> output_of(const Response& response) {
@@ -29,7 +31,8 @@ std::optional<ZnodeOutput> output_of(const Response& response) {
     default: return std::nullopt;
   }
   const bool has_version = response.code == OpCode::get_data || response.code == OpCode::set_data;
-  return ZnodeOutput{.data = value_in(response.data), .version = has_version ? response.stat.version : -1};
+  return ZnodeOutput{.data = value_in(response.data),
+                     .version = has_version ? response.stat.version : -1};
 }
 
 std::string account_path(linearizability::Key key) { return "/account-" + std::to_string(key); }
@@ -53,7 +56,8 @@ Result<> Worker::use_register() {
   const Kind kind = register_operation_kind(choice, known != versions_.end());
   if (kind == Kind::create) operation.acl = zookeeper::open_acl();
   if (kind == Kind::get || kind == Kind::remove) operation.data.reset();
-  if (kind == Kind::remove || (kind == Kind::set && choice % 2 == 0)) operation.version = known->second;
+  if (kind == Kind::remove || (kind == Kind::set && choice % 2 == 0))
+    operation.version = known->second;
   switch (kind) {
     case Kind::get: operation.code = OpCode::get_data; break;
     case Kind::create: operation.code = OpCode::create; break;
@@ -61,23 +65,28 @@ Result<> Worker::use_register() {
     default: operation.code = OpCode::remove;
   }
 
-  const std::size_t index = state_.registers.invoke({kind, operation.path, value_in(operation.data), operation.version});
+  const std::size_t index =
+      state_.registers.invoke({kind, operation.path, value_in(operation.data), operation.version});
   session_.count_as(index);
   // If the connection ends between the sync and the read, the read may be sent alone on the next
   // connection. This is safe, because the reconnection also goes through the log.
   if (kind == Kind::get)
-    session_.client().submit({.operation = {.code = OpCode::sync, .path = operation.path}}, [](const Response&) {});
+    session_.client().submit({.operation = {.code = OpCode::sync, .path = operation.path}},
+                             [](const Response&) {});
   const Result<Response> response = call(operation);
   session_.count_as(std::nullopt);
   const std::optional<ZnodeOutput> output = response ? output_of(*response) : std::nullopt;
-  const bool is_unknown = response ? response->error == ErrorCode::connection_loss : response.error() == Errc::cancelled;
+  const bool is_unknown = response ? response->error == ErrorCode::connection_loss
+                                   : response.error() == Errc::cancelled;
   if (!output && (kind == Kind::get || !is_unknown)) state_.registers.fail(index);
   TRY(response);
   if (!output) return {};
   state_.registers.ok(index, *output);
-  const bool is_missing = response->error == ErrorCode::no_node || (kind == Kind::remove && response->error == ErrorCode::ok);
+  const bool is_missing = response->error == ErrorCode::no_node ||
+                          (kind == Kind::remove && response->error == ErrorCode::ok);
   if (is_missing) versions_.erase(operation.path);
-  if (!is_missing && response->error != ErrorCode::bad_version) versions_[operation.path] = response->stat.version;
+  if (!is_missing && response->error != ErrorCode::bad_version)
+    versions_[operation.path] = response->stat.version;
   done();
   return {};
 }
@@ -101,7 +110,8 @@ Result<> Worker::write_multi() {
   session_.count_as(std::nullopt);
 
   if (error == ErrorCode::connection_loss) return {};
-  error == ErrorCode::ok ? state_.multis.ok(index, {{linearizability::nil, linearizability::nil}}) : state_.multis.fail(index);
+  error == ErrorCode::ok ? state_.multis.ok(index, {{linearizability::nil, linearizability::nil}})
+                         : state_.multis.fail(index);
   if (error == ErrorCode::ok) done();
   return {};
 }
@@ -116,7 +126,8 @@ Result<> Worker::read_multi() {
 
   const std::size_t index = state_.multis.invoke(input);
   session_.count_as(index);
-  session_.client().submit({.operation = {.code = OpCode::sync, .path = "/"}}, [](const Response&) {});
+  session_.client().submit({.operation = {.code = OpCode::sync, .path = "/"}},
+                           [](const Response&) {});
   const Result<Response> response = call(request);
   session_.count_as(std::nullopt);
   if (!response || response->error != ErrorCode::ok) {
@@ -125,7 +136,8 @@ Result<> Worker::read_multi() {
   }
 
   linearizability::MultiRegisterOutput output;
-  for (const zookeeper::Reply& reply : response->multi) output.values.push_back(value_in(reply.data));
+  for (const zookeeper::Reply& reply : response->multi)
+    output.values.push_back(value_in(reply.data));
   state_.multis.ok(index, output);
   done();
   return {};
@@ -144,16 +156,22 @@ Result<> Worker::use_queue() {
   const std::uint64_t choice = random_.below(8);
   if (choice == 0) TRY(call(creation("/queue/named-" + std::to_string(++state_.last_value))));
   if (choice == 1)
-    TRY(call({.operation = {.code = OpCode::multi}, .multi = {item, {.code = OpCode::check, .path = "/missing"}}}));
+    TRY(call({.operation = {.code = OpCode::multi},
+              .multi = {item, {.code = OpCode::check, .path = "/missing"}}}));
   if (choice == 2) {
     Operation container = creation("/container", CreateMode::container);
     container.code = OpCode::create_container;
     TRY(call(container));
-    const Response child = TRY(call(creation("/container/item-", CreateMode::ephemeral_sequential)));
+    const Response child =
+        TRY(call(creation("/container/item-", CreateMode::ephemeral_sequential)));
     if (child.error == ErrorCode::ok) TRY(call({.code = OpCode::remove, .path = child.path}));
   }
   if (choice == 3)
-    item = {.code = OpCode::create_ttl, .path = item.path, .acl = item.acl, .mode = CreateMode::ttl_sequential, .ttl_ms = 300};
+    item = {.code = OpCode::create_ttl,
+            .path = item.path,
+            .acl = item.acl,
+            .mode = CreateMode::ttl_sequential,
+            .ttl_ms = 300};
 
   if (TRY(call(item)).error == ErrorCode::ok) done();
   return {};
@@ -179,7 +197,8 @@ Result<> Worker::read_and_watch() {
 /// sets a watch.
 Result<> Worker::write_and_watch() {
   for (std::uint64_t left = 1 + random_.below(3); left > 0; --left) {
-    session_.client().submit({.operation = next_value_for(any_of("/settings/key-"))}, [](const Response&) {});
+    session_.client().submit({.operation = next_value_for(any_of("/settings/key-"))},
+                             [](const Response&) {});
     const Operation read{.code = OpCode::get_data, .path = any_of("/settings/key-"), .watch = true};
     session_.client().submit({.operation = read}, [](const Response&) {});
   }
@@ -198,15 +217,19 @@ Result<> Worker::use_secret() {
 
 /// Makes a voter an observer, or an observer a voter.
 Result<> Worker::reconfigure() {
-  const Response config = TRY(retry({.code = OpCode::get_data, .path = std::string(zookeeper::config_path)}));
-  const zookeeper::Configuration present = zookeeper::parse_configuration(as_text(config.data.value())).value();
+  const Response config =
+      TRY(retry({.code = OpCode::get_data, .path = std::string(zookeeper::config_path)}));
+  const zookeeper::Configuration present =
+      zookeeper::parse_configuration(as_text(config.data.value())).value();
   done();
   if (present.members.empty() || state_.run.is_over()) return {};
-  auto [id, member] = *std::next(present.members.begin(), random_.between(0, std::ssize(present.members) - 1));
+  auto [id, member] =
+      *std::next(present.members.begin(), random_.between(0, std::ssize(present.members) - 1));
   member.is_observer = !member.is_observer;
   const std::string line = to_string(zookeeper::Configuration{{{id, member}}});
-  TRY(call({.operation = {.code = OpCode::reconfig},
-            .reconfig = {.joining = line.substr(0, line.find('\n')), .from_version = present.version}}));
+  TRY(call(
+      {.operation = {.code = OpCode::reconfig},
+       .reconfig = {.joining = line.substr(0, line.find('\n')), .from_version = present.version}}));
   return {};
 }
 

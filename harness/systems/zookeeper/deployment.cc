@@ -13,7 +13,8 @@
 namespace faultline::harness::zk {
 namespace {
 
-constexpr checkers::RuleSet awaited_states{"states that a healed ensemble had to reach", {checkers::anomaly::no_progress}};
+constexpr checkers::RuleSet awaited_states{"states that a healed ensemble had to reach",
+                                           {checkers::anomaly::no_progress}};
 
 class EnsembleDeployment final : public Deployment {
  public:
@@ -28,7 +29,9 @@ class EnsembleDeployment final : public Deployment {
         if (!are_clients_dead_) run_workload(env, state_, client);
       });
     run.world.set_damage_filter(
-        [this](sim::NodeId node, std::string_view path, sim::FaultKind kind) { return may_damage(node, path, kind); });
+        [this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
+          return may_damage(node, path, kind);
+        });
   }
 
   bool set_up() override {
@@ -38,18 +41,23 @@ class EnsembleDeployment final : public Deployment {
   // The set-up transactions happen before time zero of the results, so their times are reset to
   // zero.
   void start_workload() override {
-    for (coordination::Transaction& transaction : state_.history.transactions) transaction.at = Time{};
+    for (coordination::Transaction& transaction : state_.history.transactions)
+      transaction.at = Time{};
   }
 
   void settle() override {
     if (state_.run.is_beyond_fault_model()) return histories_.settle();
     const Time healed = state_.now();
-    if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); })) return;
+    if (!await([&] { return stuck_client(healed); }) || !await([this] { return false_belief(); }))
+      return;
     are_clients_dead_ = true;
-    for (const ClientSpec& client : state_.spec.clients) world().kill(world().node_named(client.name));
+    for (const ClientSpec& client : state_.spec.clients)
+      world().kill(world().node_named(client.name));
     Duration longest{};
-    for (const coordination::SessionHistory& session : state_.sessions) longest = std::max(longest, session.timeout);
-    is_settled_ = await([this] { return living_session(); }, longest) && await([this] { return unsettled_server(); });
+    for (const coordination::SessionHistory& session : state_.sessions)
+      longest = std::max(longest, session.timeout);
+    is_settled_ = await([this] { return living_session(); }, longest) &&
+                  await([this] { return unsettled_server(); });
     if (is_settled_) compare_all();
   }
 
@@ -67,13 +75,14 @@ class EnsembleDeployment final : public Deployment {
     Run& run = state_.run;
     coordination::History& history = state_.history;
     history.sessions.assign(state_.sessions.begin(), state_.sessions.end());
-    history.has_true_clocks = std::ranges::none_of(run.scenario.faults, [&](const FaultSpec& fault) {
-      return (fault.kind == FaultKind::clock_drift || fault.kind == FaultKind::clock_freeze) &&
-             std::ranges::count(run.topology.clients, fault.node) == 0;
-    });
+    history.has_true_clocks =
+        std::ranges::none_of(run.scenario.faults, [&](const FaultSpec& fault) {
+          return (fault.kind == FaultKind::clock_drift || fault.kind == FaultKind::clock_freeze) &&
+                 std::ranges::count(run.topology.clients, fault.node) == 0;
+        });
     if (!history.has_true_clocks)
-      run.result.exemptions.push_back(
-          {std::string(coordination::anomaly::session_expired_early), "a server's clock ran at a wrong rate"});
+      run.result.exemptions.push_back({std::string(coordination::anomaly::session_expired_early),
+                                       "a server's clock ran at a wrong rate"});
     if (run.is_beyond_fault_model()) return add_metrics();
     for (checkers::Finding& finding : coordination::check(history)) run.report(std::move(finding));
     if (has(Workload::registers)) state_.registers.check();
@@ -88,8 +97,11 @@ class EnsembleDeployment final : public Deployment {
     const ServerHost* const leading = leader();
     const ServerHost* found = word == role::leader ? leading : nullptr;
     for (const ServerHost& host : hosts_) {
-      if (word == role::follower && found == nullptr && &host != leading && host.is_ready()) found = &host;
-      if (word == role::replaceable && host.id() == state_.spec.ensemble.servers.low && is_replaceable(host)) found = &host;
+      if (word == role::follower && found == nullptr && &host != leading && host.is_ready())
+        found = &host;
+      if (word == role::replaceable && host.id() == state_.spec.ensemble.servers.low &&
+          is_replaceable(host))
+        found = &host;
     }
     return found != nullptr ? NodeNames{found->name()} : NodeNames();
   }
@@ -116,21 +128,26 @@ class EnsembleDeployment final : public Deployment {
   void on_tick() override {
     histories_.tick();
     for (const ServerHost& host : hosts_) {
-      if (host.is_ready() && host.service()->replica.core().is_voter()) without_vote_.erase(host.name());
+      if (host.is_ready() && host.service()->replica.core().is_voter())
+        without_vote_.erase(host.name());
     }
   }
 
   std::vector<reports::Row> status() const override {
     std::vector<reports::Row> rows;
     for (const ServerHost& host : hosts_) rows.push_back({host.name(), role_of(host)});
-    if (has(Workload::lock)) rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock_holders.size())});
-    if (has(Workload::election)) rows.push_back({"election", fmt::format("{} believe to lead", state_.elected.size())});
+    if (has(Workload::lock))
+      rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock_holders.size())});
+    if (has(Workload::election))
+      rows.push_back({"election", fmt::format("{} believe to lead", state_.elected.size())});
     return rows;
   }
 
  private:
   sim::World& world() const { return state_.run.world; }
-  bool has(Workload workload) const { return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0; }
+  bool has(Workload workload) const {
+    return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0;
+  }
 
   static std::string role_of(const ServerHost& host) {
     if (host.service() == nullptr) return "is down";
@@ -145,7 +162,8 @@ class EnsembleDeployment final : public Deployment {
     std::vector<HistoryMonitor::Server> servers;
     for (const ServerHost& host : hosts_) {
       if (host.service() != nullptr)
-        servers.push_back({host.name(), &host.service()->replica.node(), host.service()->is_serving()});
+        servers.push_back(
+            {host.name(), &host.service()->replica.node(), host.service()->is_serving()});
     }
     return servers;
   }
@@ -155,7 +173,9 @@ class EnsembleDeployment final : public Deployment {
     const ServerHost* found = nullptr;
     for (const ServerHost& host : hosts_) {
       if (host.service() == nullptr || !host.service()->replica.core().leads()) continue;
-      if (found == nullptr || host.service()->replica.core().term() > found->service()->replica.core().term()) found = &host;
+      if (found == nullptr ||
+          host.service()->replica.core().term() > found->service()->replica.core().term())
+        found = &host;
     }
     return found;
   }
@@ -171,10 +191,13 @@ class EnsembleDeployment final : public Deployment {
   /// files yet.
   bool may_damage(sim::NodeId node, std::string_view path, sim::FaultKind kind) {
     const auto host = std::ranges::find(hosts_, node, &ServerHost::node);
-    if (!state_.spec.spare_last_copy || kind == sim::FaultKind::lying_sync || host == hosts_.end()) return true;
-    const bool may_tear_promises = std::ranges::count(state_.run.scenario.faults, FaultKind::write_error, &FaultSpec::kind) > 0;
+    if (!state_.spec.spare_last_copy || kind == sim::FaultKind::lying_sync || host == hosts_.end())
+      return true;
+    const bool may_tear_promises = std::ranges::count(state_.run.scenario.faults,
+                                                      FaultKind::write_error, &FaultSpec::kind) > 0;
     if (!is_replaceable(*host) || (was_wiped_ && host->service() == nullptr)) return false;
-    if (path.starts_with("identity")) return path.starts_with("identity.copy") == (host->id() % 2 == 0);
+    if (path.starts_with("identity"))
+      return path.starts_with("identity.copy") == (host->id() % 2 == 0);
     return path.starts_with("quorum/promises") == (may_tear_promises || state_.run.seed % 4 == 0);
   }
 
@@ -184,9 +207,12 @@ class EnsembleDeployment final : public Deployment {
   bool await(const std::function<std::string()>& missing, Duration extra = {}) {
     Run& run = state_.run;
     run.count(awaited_states);
-    if (run.wait_until([&] { return missing().empty(); }, after(world().now(), run.scenario.liveness_bound + extra))) return true;
+    if (run.wait_until([&] { return missing().empty(); },
+                       after(world().now(), run.scenario.liveness_bound + extra)))
+      return true;
     run.report({.anomaly = std::string(checkers::anomaly::no_progress),
-                .sentence = fmt::format("after {} s without faults, {}", (run.scenario.liveness_bound + extra) / 1s, missing())});
+                .sentence = fmt::format("after {} s without faults, {}",
+                                        (run.scenario.liveness_bound + extra) / 1s, missing())});
     return false;
   }
 
@@ -197,15 +223,18 @@ class EnsembleDeployment final : public Deployment {
       const zookeeper::Members members = replica.state().configuration().members;
       if (hosts_.size() > 1 && !has_voters_of(replica.core(), members))
         return host.name() + " has other voters than the configuration says";
-      if (replica.state().zxid < std::ssize(state_.history.transactions)) return host.name() + " lacks committed transactions";
-      if (replica.core().durable_index() < replica.core().commit_index()) return host.name() + " has not written its log";
+      if (replica.state().zxid < std::ssize(state_.history.transactions))
+        return host.name() + " lacks committed transactions";
+      if (replica.core().durable_index() < replica.core().commit_index())
+        return host.name() + " has not written its log";
     }
     return {};
   }
 
   std::string stuck_client(Time since) const {
     for (const ClientSpec& client : state_.spec.clients) {
-      const bool only_waits = client.workload == Workload::election || client.workload == Workload::discovery;
+      const bool only_waits =
+          client.workload == Workload::election || client.workload == Workload::discovery;
       const auto done_at = state_.step_done_at.find(client.name);
       if (!only_waits && (done_at == state_.step_done_at.end() || done_at->second <= since))
         return client.name + " has not made a step";
@@ -229,34 +258,40 @@ class EnsembleDeployment final : public Deployment {
 
   std::string living_session() const {
     const ServerHost* const leading = leader();
-    if (leading == nullptr || !leading->service()->replica.is_active_leader()) return "there is no leader";
+    if (leading == nullptr || !leading->service()->replica.is_active_leader())
+      return "there is no leader";
     const auto& sessions = leading->service()->replica.state().sessions;
     return sessions.empty() ? ""
-                            : fmt::format("session {} of a dead client has not expired", zookeeper::hex(sessions.begin()->first));
+                            : fmt::format("session {} of a dead client has not expired",
+                                          zookeeper::hex(sessions.begin()->first));
   }
 
   // --- results ---
 
   void compare_all() {
-    for (const ServerHost& host : hosts_) replicas_.compare(host.name(), host.service()->replica.state());
+    for (const ServerHost& host : hosts_)
+      replicas_.compare(host.name(), host.service()->replica.state());
   }
 
   void add_metrics() {
     const coordination::History& history = state_.history;
     std::array<std::uint64_t, 3> steps{};  // The numbers of connections, events and responses.
     for (const coordination::SessionHistory& session : history.sessions) {
-      for (const coordination::Step& step : session.steps) ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
+      for (const coordination::Step& step : session.steps)
+        ++steps[std::min<std::size_t>(static_cast<std::size_t>(step.kind), 2)];
     }
     RunResult& result = state_.run.result;
-    const auto expiries =
-        static_cast<std::uint64_t>(std::ranges::count(history.transactions, true, &coordination::Transaction::is_expiry));
-    result.metrics.insert(result.metrics.begin(), {{"transactions", "transactions", history.transactions.size()},
-                                                   {"responses", "responses", steps[2]},
-                                                   {"watch_events", "watch events", steps[1]},
-                                                   {"connections", "connections", steps[0]},
-                                                   {"expiries", "sessions expired", expiries}});
+    const auto expiries = static_cast<std::uint64_t>(
+        std::ranges::count(history.transactions, true, &coordination::Transaction::is_expiry));
+    result.metrics.insert(result.metrics.begin(),
+                          {{"transactions", "transactions", history.transactions.size()},
+                           {"responses", "responses", steps[2]},
+                           {"watch_events", "watch events", steps[1]},
+                           {"connections", "connections", steps[0]},
+                           {"expiries", "sessions expired", expiries}});
     if (has(Workload::lock))
-      result.metrics.push_back({"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
+      result.metrics.push_back(
+          {"fenced_writes", "writes of former lock holders refused", state_.fenced_writes});
   }
 
   RunState state_;
@@ -264,14 +299,18 @@ class EnsembleDeployment final : public Deployment {
   VoteMonitor votes_;
   HistoryMonitor histories_{state_.run, [this] { return running_servers(); }};
   std::deque<ServerHost> hosts_;
-  std::set<std::string> without_vote_;  // The voters that have lost their disks and have not become voters again.
+  // The voters that have lost their disks and have not become voters again.
+  std::set<std::string> without_vote_;
   bool was_wiped_ = false;
-  bool are_clients_dead_ = false;  // Whether the clients must stay down, even if a fault still has a pending restart.
+  // Whether the clients must stay down, even if a fault still has a pending restart.
+  bool are_clients_dead_ = false;
   bool is_settled_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<Deployment> deploy_ensemble(Run& run) { return std::make_unique<EnsembleDeployment>(run); }
+std::unique_ptr<Deployment> deploy_ensemble(Run& run) {
+  return std::make_unique<EnsembleDeployment>(run);
+}
 
 }  // namespace faultline::harness::zk

@@ -15,7 +15,8 @@ namespace faultline::harness::zk {
 namespace role {
 inline constexpr std::string_view leader = "leader";
 inline constexpr std::string_view follower = "follower";
-inline constexpr std::string_view replaceable = "replaceable server";  // A server that can lose its disk without endangering the ensemble.
+/// A server that can lose its disk without endangering the ensemble.
+inline constexpr std::string_view replaceable = "replaceable server";
 inline constexpr std::string_view lock_holder = "lock holder";
 }  // namespace role
 

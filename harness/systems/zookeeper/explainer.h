@@ -8,7 +8,8 @@ namespace faultline::harness::zk {
 
 class ZooKeeperExplainer final : public Explainer {
  public:
-  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,
+                                     const RunRecord& record,
                                      const reports::Explanation& explanation) const override;
 };
 

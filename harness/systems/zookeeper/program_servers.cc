@@ -26,11 +26,13 @@ class ProgramEnsemble final : public Deployment {
       return state_.step_done_at[client.name] > healed;
     };
     const Duration bound = run.scenario.liveness_bound;
-    if (run.wait_until([&] { return std::ranges::all_of(state_.spec.clients, has_made_step); }, after(run.world.now(), bound)))
+    if (run.wait_until([&] { return std::ranges::all_of(state_.spec.clients, has_made_step); },
+                       after(run.world.now(), bound)))
       return;
     run.report({.anomaly = std::string(checkers::anomaly::no_progress),
                 .sentence = format_duration(bound) + " after the servers had recovered, " +
-                            std::ranges::find_if_not(state_.spec.clients, has_made_step)->name + " has not made a step"});
+                            std::ranges::find_if_not(state_.spec.clients, has_made_step)->name +
+                            " has not made a step"});
   }
 
   void check() override {
@@ -40,11 +42,15 @@ class ProgramEnsemble final : public Deployment {
     if (has(Workload::multi)) state_.multis.check();
   }
 
-  void on_fault(const FaultSpec& fault, const std::string& node) override { servers_.on_fault(fault, node); }
+  void on_fault(const FaultSpec& fault, const std::string& node) override {
+    servers_.on_fault(fault, node);
+  }
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
  private:
-  bool has(Workload workload) const { return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0; }
+  bool has(Workload workload) const {
+    return std::ranges::count(state_.spec.clients, workload, &ClientSpec::workload) > 0;
+  }
 
   RunState state_;
   ServerPrograms servers_;
@@ -55,19 +61,26 @@ class ProgramEnsemble final : public Deployment {
 void check_program_servers(const Scenario& scenario, Problems& problems) {
   if (!has_program_servers(scenario)) return;
   const ZooKeeperSpec& spec = spec_of(scenario);
-  check_program(spec.ensemble.program, true, {{{"peers", {server_name(1)}}}}, "ensemble.program", problems);
+  check_program(spec.ensemble.program, true, {{{"peers", {server_name(1)}}}}, "ensemble.program",
+                problems);
   const auto refuse = [&](bool is_used, const std::string& path) {
-    if (is_used) problems.add(path, "this setting needs Faultline's own server, but the servers are a program");
+    if (is_used)
+      problems.add(path,
+                   "this setting needs Faultline's own server, but the servers are a program");
   };
   refuse(spec.ensemble.observers.high > 0, "ensemble.observers");
   refuse(spec.spare_last_copy, "disk.spare_last_copy");
   refuse(!scenario.bugs.empty(), "bugs");
   for (std::size_t i = 0; i < spec.clients.size(); ++i) {
-    if (spec.clients[i].workload != Workload::registers && spec.clients[i].workload != Workload::multi)
-      problems.add(item_path("client", i) + ".workload", "with servers that are a program, only register and multi are checked");
+    if (spec.clients[i].workload != Workload::registers &&
+        spec.clients[i].workload != Workload::multi)
+      problems.add(item_path("client", i) + ".workload",
+                   "with servers that are a program, only register and multi are checked");
   }
 }
 
-std::unique_ptr<Deployment> deploy_program_servers(Run& run) { return std::make_unique<ProgramEnsemble>(run); }
+std::unique_ptr<Deployment> deploy_program_servers(Run& run) {
+  return std::make_unique<ProgramEnsemble>(run);
+}
 
 }  // namespace faultline::harness::zk

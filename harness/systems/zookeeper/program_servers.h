@@ -10,7 +10,9 @@
 
 namespace faultline::harness::zk {
 
-inline bool has_program_servers(const Scenario& scenario) { return spec_of(scenario).ensemble.program != ProgramSpec(); }
+inline bool has_program_servers(const Scenario& scenario) {
+  return spec_of(scenario).ensemble.program != ProgramSpec();
+}
 
 /// Reports errors in `[ensemble.program]`, and the parts of the scenario that need our own server.
 void check_program_servers(const Scenario& scenario, Problems& problems);

@@ -19,13 +19,17 @@ std::string_view number_in(std::string_view name) { return name.substr(name.rfin
 /// watches the znode before its own. The name's prefix contains the session id, so that a client
 /// can find its znode after a lost response.
 Result<Worker::Hold> Worker::acquire(const std::string& parent) {
-  const std::string prefix = fmt::format("{}-{:x}-", spec_.name, session_.client().session() & 0xffffff);
+  const std::string prefix =
+      fmt::format("{}-{:x}-", spec_.name, session_.client().session() & 0xffffff);
   for (;;) {
     Response listed = TRY(retry({.code = OpCode::get_children2, .path = parent}));
     std::ranges::sort(listed.names, {}, number_in);
-    const auto own = std::ranges::find_if(listed.names, [&](const std::string& name) { return name.starts_with(prefix); });
+    const auto own = std::ranges::find_if(
+        listed.names, [&](const std::string& name) { return name.starts_with(prefix); });
     if (own == listed.names.end()) {
-      if (TRY(call(creation(parent + "/" + prefix, CreateMode::ephemeral_sequential))).error != ErrorCode::ok) TRY(pause());
+      if (TRY(call(creation(parent + "/" + prefix, CreateMode::ephemeral_sequential))).error !=
+          ErrorCode::ok)
+        TRY(pause());
       continue;
     }
     const bool is_first = own == listed.names.begin();
@@ -48,9 +52,10 @@ Result<> Worker::use_lock() {
     TRY(pause());
     const bool is_accepted = !spec_.fencing || hold.token >= state_.highest_token;
     const std::string text =
-        spec_.fencing ? "a write to the resource with token " + zookeeper::hex(hold.token) : "a write to the resource";
-    const std::uint32_t operation =
-        session_.add_operation(text, hold.path, is_accepted ? checkers::Outcome::ok : checkers::Outcome::fail);
+        spec_.fencing ? "a write to the resource with token " + zookeeper::hex(hold.token)
+                      : "a write to the resource";
+    const std::uint32_t operation = session_.add_operation(
+        text, hold.path, is_accepted ? checkers::Outcome::ok : checkers::Outcome::fail);
     if (!is_accepted) {
       ++state_.fenced_writes;
       break;
@@ -81,17 +86,23 @@ Result<> Worker::lead() {
   return Error(Errc::closed);
 }
 
-/// Each client is a service, and keeps a list of all services. It reads that list again only when its watch fires.
+/// Each client is a service, and keeps a list of all services. It reads that list again only when
+/// its watch fires.
 Result<> Worker::discover() {
-  const std::string name = fmt::format("{}-{:x}", spec_.name, session_.client().session() & 0xffffff);
+  const std::string name =
+      fmt::format("{}-{:x}", spec_.name, session_.client().session() & 0xffffff);
   TRY(retry(creation("/services/" + name, CreateMode::ephemeral)));
   state_.registered_as[spec_.name] = name;
-  const Time leave_at = after(env_.clock.now(), random_.exponential(steps_of_a_stay * (spec_.every.low + spec_.every.high) / 2));
+  const Time leave_at =
+      after(env_.clock.now(),
+            random_.exponential(steps_of_a_stay * (spec_.every.low + spec_.every.high) / 2));
   for (Result<> woken; woken;) {
     const std::int64_t events = session_.event_count();
-    state_.discovered[spec_.name] = TRY(retry({.code = OpCode::get_children2, .path = "/services", .watch = true})).names;
+    state_.discovered[spec_.name] =
+        TRY(retry({.code = OpCode::get_children2, .path = "/services", .watch = true})).names;
     woken = await_event(events, leave_at);
-    if (!woken && woken.error() == Errc::timed_out && state_.run.is_over()) woken = await_event(events);
+    if (!woken && woken.error() == Errc::timed_out && state_.run.is_over())
+      woken = await_event(events);
     if (!woken && woken.error() != Errc::timed_out) return woken;
   }
   TRY(retry({.code = OpCode::close}));

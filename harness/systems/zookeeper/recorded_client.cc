@@ -15,9 +15,11 @@ using coordination::Watch;
 Watch watch_set_by(const zookeeper::Operation& operation, zookeeper::ErrorCode error) {
   using zookeeper::ErrorCode;
   using zookeeper::OpCode;
-  if (operation.code == OpCode::exists && operation.watch && error == ErrorCode::no_node) return Watch::exists;
+  if (operation.code == OpCode::exists && operation.watch && error == ErrorCode::no_node)
+    return Watch::exists;
   if (error != ErrorCode::ok) return Watch::none;
-  if (operation.code == OpCode::add_watch) return operation.recursive ? Watch::recursive : Watch::persistent;
+  if (operation.code == OpCode::add_watch)
+    return operation.recursive ? Watch::recursive : Watch::persistent;
   if (!operation.watch) return Watch::none;
   return operation.code == OpCode::get_children2 ? Watch::children : Watch::data;
 }
@@ -25,13 +27,17 @@ Watch watch_set_by(const zookeeper::Operation& operation, zookeeper::ErrorCode e
 Step step_of(const zookeeper::Operation& operation, const zookeeper::Response& response) {
   using zookeeper::ErrorCode;
   using zookeeper::OpCode;
-  Step step{.zxid = response.zxid, .path = operation.path, .watch = watch_set_by(operation, response.error)};
+  Step step{.zxid = response.zxid,
+            .path = operation.path,
+            .watch = watch_set_by(operation, response.error)};
   const bool is_ok = response.error == ErrorCode::ok;
   if (is_ok) step.mzxid = response.stat.mzxid;
   if (!is_ok && response.error != ErrorCode::no_node) return step;
 
-  if (operation.code == OpCode::exists || operation.code == OpCode::get_data) step.kind = Step::Kind::read;
-  if (operation.code == OpCode::set_watches || operation.code == OpCode::set_watches2) step.kind = Step::Kind::restored;
+  if (operation.code == OpCode::exists || operation.code == OpCode::get_data)
+    step.kind = Step::Kind::read;
+  if (operation.code == OpCode::set_watches || operation.code == OpCode::set_watches2)
+    step.kind = Step::Kind::restored;
   if (operation.code == OpCode::get_children2) {
     step.kind = Step::Kind::listed;
     step.children = response.names;
@@ -46,36 +52,51 @@ Step step_of(const zookeeper::Operation& operation, const zookeeper::Response& r
 
 }  // namespace
 
-RecordedClient::RecordedClient(Env& env, RunState& state, const ClientSpec& spec, RandomStream random)
+RecordedClient::RecordedClient(Env& env, RunState& state, const ClientSpec& spec,
+                               RandomStream random)
     : state_(state),
       spec_(spec),
       history_(state.sessions.emplace_back(coordination::SessionHistory{.client = spec.name})),
       client_(env, config(), random) {}
 
 zookeeper::ClientConfig RecordedClient::config() {
-  zookeeper::ClientConfig config{.servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
-  for (const std::string& server : state_.run.topology.servers) config.servers.push_back({server, client_port});
-  if (spec_.workload == Workload::secrets) config.credentials = {{"digest", spec_.name + ":password"}};
-  if (spec_.workload == Workload::reconfig) config.credentials = {{"digest", std::string(super_credentials)}};
+  zookeeper::ClientConfig config{
+      .servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
+  for (const std::string& server : state_.run.topology.servers)
+    config.servers.push_back({server, client_port});
+  if (spec_.workload == Workload::secrets)
+    config.credentials = {{"digest", spec_.name + ":password"}};
+  if (spec_.workload == Workload::reconfig)
+    config.credentials = {{"digest", std::string(super_credentials)}};
   config.on_connected = [this](const Endpoint& server) { connected(server); };
   config.on_sent = [this](const zookeeper::Request& request) { sent(request); };
-  config.on_response = [this](const zookeeper::Request& request, const zookeeper::Response& response) {
+  config.on_response = [this](const zookeeper::Request& request,
+                              const zookeeper::Response& response) {
     on_response(request, response);
   };
   config.on_event = [this](const zookeeper::WatchEvent& event, zookeeper::Zxid zxid) {
     ++event_count_;
     const auto type = static_cast<coordination::EventType>(event.type);
-    const std::uint32_t operation = add_operation("the event " + event_text(type, event.path), event.path, checkers::Outcome::ok);
-    history_.steps.push_back(
-        {.kind = Step::Kind::event, .operation = operation, .at = state_.now(), .zxid = zxid, .path = event.path, .event = type});
+    const std::uint32_t operation = add_operation("the event " + event_text(type, event.path),
+                                                  event.path, checkers::Outcome::ok);
+    history_.steps.push_back({.kind = Step::Kind::event,
+                              .operation = operation,
+                              .at = state_.now(),
+                              .zxid = zxid,
+                              .path = event.path,
+                              .event = type});
   };
   return config;
 }
 
-std::uint32_t RecordedClient::add_operation(std::string text, const std::string& path, checkers::Outcome outcome) {
+std::uint32_t RecordedClient::add_operation(std::string text, const std::string& path,
+                                            checkers::Outcome outcome) {
   std::vector<reports::Operation>& operations = state_.run.result.operations;
-  operations.push_back(
-      {.lane = spec_.name, .begin = state_.now(), .end = state_.now(), .text = std::move(text), .outcome = outcome});
+  operations.push_back({.lane = spec_.name,
+                        .begin = state_.now(),
+                        .end = state_.now(),
+                        .text = std::move(text),
+                        .outcome = outcome});
   if (!path.empty()) operations.back().subjects = {path};
   return static_cast<std::uint32_t>(operations.size() - 1);
 }
@@ -86,29 +107,34 @@ void RecordedClient::connected(const Endpoint& server) {
   history_.timeout = client_.timeout();
   const std::string session = "session " + zookeeper::hex(client_.session());
   const std::string what = fmt::format("{} on {}", session, server.host);
-  state_.run.events.add(std::string(event::session_connected), (is_new ? "got " : "reconnected, with ") + what,
-                        {coordination::session_subject(history_.id)}, is_new ? Weight::routine : Weight::notable);
-  history_.steps.push_back({.kind = Step::Kind::connected,
-                            .operation = add_operation("connect: " + what, "", checkers::Outcome::ok),
-                            .sent = state_.bound_at[client_.session()],
-                            .at = state_.now(),
-                            .session = client_.session()});
+  state_.run.events.add(
+      std::string(event::session_connected), (is_new ? "got " : "reconnected, with ") + what,
+      {coordination::session_subject(history_.id)}, is_new ? Weight::routine : Weight::notable);
+  history_.steps.push_back(
+      {.kind = Step::Kind::connected,
+       .operation = add_operation("connect: " + what, "", checkers::Outcome::ok),
+       .sent = state_.bound_at[client_.session()],
+       .at = state_.now(),
+       .session = client_.session()});
 }
 
 void RecordedClient::sent(const zookeeper::Request& request) {
   Sent& noted = sent_.emplace_back(Sent{state_.now(), std::nullopt});
-  if (request.code() == zookeeper::OpCode::ping || request.code() == zookeeper::OpCode::auth) return;
+  if (request.code() == zookeeper::OpCode::ping || request.code() == zookeeper::OpCode::auth)
+    return;
   noted.is_listed = !whole_ || request.xid < 0;
   if (!noted.is_listed) {
     noted.operation = *whole_;
     return;
   }
-  noted.operation = add_operation(to_string(request), request.operation.path, checkers::Outcome::indefinite);
+  noted.operation =
+      add_operation(to_string(request), request.operation.path, checkers::Outcome::indefinite);
   state_.run.result.operations.back().writes = is_logged(request.code());
 }
 
 // Our servers respond in order, and a closed connection fails its pending requests in order.
-void RecordedClient::on_response(const zookeeper::Request& request, const zookeeper::Response& response) {
+void RecordedClient::on_response(const zookeeper::Request& request,
+                                 const zookeeper::Response& response) {
   const Sent noted = sent_.front();
   sent_.pop_front();
   const bool is_lost = response.error == zookeeper::ErrorCode::connection_loss;
@@ -123,11 +149,14 @@ void RecordedClient::on_response(const zookeeper::Request& request, const zookee
     }
   }
 
-  const bool is_forbidden_refusal = response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes;
+  const bool is_forbidden_refusal =
+      response.error == zookeeper::ErrorCode::quota_exceeded && state_.spec.forbid_refused_writes;
   if (is_forbidden_refusal && !std::exchange(state_.has_refused_write, true)) {
-    state_.run.report({.anomaly = std::string(checkers::anomaly::no_progress),
-                       .sentence = fmt::format("{} got QuotaExceeded for {}, and was not sent to a server that has space",
-                                               spec_.name, to_string(request))});
+    state_.run.report(
+        {.anomaly = std::string(checkers::anomaly::no_progress),
+         .sentence =
+             fmt::format("{} got QuotaExceeded for {}, and was not sent to a server that has space",
+                         spec_.name, to_string(request))});
   }
 
   if (is_lost || request.code() == zookeeper::OpCode::auth) return;

@@ -1,4 +1,5 @@
-// RecordedClient: one session of a workload. Everything that it sends and gets is written into the run's history.
+// RecordedClient: one session of a workload. Everything that it sends and gets is written into the
+// run's history.
 #pragma once
 
 #include <deque>

@@ -13,24 +13,31 @@ constexpr zookeeper::Zxid zxids_between_digests = 16;
 
 std::uint64_t hash_of(const zookeeper::State& replica) {
   std::uint64_t hash = 0;
-  const auto add = [&](std::int64_t number) { hash = mix64(hash ^ static_cast<std::uint64_t>(number), 0x9e3779b97f4a7c15u) + 1; };
+  const auto add = [&](std::int64_t number) {
+    hash = mix64(hash ^ static_cast<std::uint64_t>(number), 0x9e3779b97f4a7c15u) + 1;
+  };
   replica.tree.for_each([&](const std::string& path, const zookeeper::Znode& node) {
     hash = hash_text(node.data ? as_text(*node.data) : "null", hash_text(path, hash));
     for (const zookeeper::AclEntry& entry : node.acl->entries())
       hash = hash_text(entry.id.id, hash) + static_cast<std::uint64_t>(entry.permissions);
-    for (const std::int64_t number : {node.czxid, node.mzxid, node.pzxid, node.ctime, node.mtime, node.owner, node.ttl_ms})
+    for (const std::int64_t number :
+         {node.czxid, node.mzxid, node.pzxid, node.ctime, node.mtime, node.owner, node.ttl_ms})
       add(number);
-    for (const std::int32_t number : {node.version, node.aversion, node.children_created, node.child_count}) add(number);
+    for (const std::int32_t number :
+         {node.version, node.aversion, node.children_created, node.child_count})
+      add(number);
   });
   for (const auto& [id, session] : replica.sessions) add(id);
   return hash;
 }
 
-std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome, const zookeeper::State& replica) {
+std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome,
+                                             const zookeeper::State& replica) {
   std::vector<coordination::Change> changes;
   for (const zookeeper::Change& change : outcome.changes) {
     if (change.type == zookeeper::EventType::children_changed) continue;
-    const zookeeper::Znode* const node = change.type == zookeeper::EventType::created ? replica.tree.find(change.path) : nullptr;
+    const zookeeper::Znode* const node =
+        change.type == zookeeper::EventType::created ? replica.tree.find(change.path) : nullptr;
     changes.push_back({.type = static_cast<coordination::EventType>(change.type),
                        .path = change.path,
                        .owner = node != nullptr ? node->owner : 0,
@@ -39,15 +46,19 @@ std::vector<coordination::Change> changes_of(const zookeeper::Outcome& outcome, 
   return changes;
 }
 
-constexpr checkers::RuleSet compared_trees{"trees compared between servers", {coordination::anomaly::trees_differ}};
+constexpr checkers::RuleSet compared_trees{"trees compared between servers",
+                                           {coordination::anomaly::trees_differ}};
 
 }  // namespace
 
-void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
-                             const zookeeper::Outcome& outcome) {
+void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica,
+                             const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
   using Kind = zookeeper::Command::Kind;
-  if (state_.run.is_beyond_fault_model()) return;  // Outside the fault model, several transactions may have the same zxid.
-  if (outcome.is_ignored || command.kind == Kind::barrier || outcome.reply.code == zookeeper::OpCode::sync) return;
+  // Outside the fault model, several transactions may have the same zxid.
+  if (state_.run.is_beyond_fault_model()) return;
+  if (outcome.is_ignored || command.kind == Kind::barrier ||
+      outcome.reply.code == zookeeper::OpCode::sync)
+    return;
   if (command.kind == Kind::open || command.kind == Kind::resume) {
     const std::int64_t epoch = replica.session(outcome.session)->epoch;
     const auto [newest, is_new] = epochs_.try_emplace(outcome.session, epoch);
@@ -76,44 +87,59 @@ void ReplicaMonitor::compare(const std::string& server, const zookeeper::State& 
   const std::uint64_t hash = hash_of(replica);
   const Digest& first = digests_.try_emplace(replica.zxid, Digest{server, hash}).first->second;
   if (first.server != server) state_.run.count(compared_trees);
-  if (first.hash != hash) report(server, replica.zxid, fmt::format("other znodes or sessions than {} had there", first.server));
+  if (first.hash != hash)
+    report(server, replica.zxid,
+           fmt::format("other znodes or sessions than {} had there", first.server));
 }
 
-void ReplicaMonitor::report(const std::string& server, zookeeper::Zxid zxid, const std::string& what) {
+void ReplicaMonitor::report(const std::string& server, zookeeper::Zxid zxid,
+                            const std::string& what) {
   if (std::exchange(has_reported_, true)) return;
-  state_.run.report({.anomaly = std::string(coordination::anomaly::trees_differ),
-                     .subject = {"replica", server},
-                     .sentence = fmt::format("at zxid {} {} has {}", zookeeper::hex(zxid), server, what),
-                     .seen = checkers::Sighting{state_.now(), state_.now()}});
+  state_.run.report(
+      {.anomaly = std::string(coordination::anomaly::trees_differ),
+       .subject = {"replica", server},
+       .sentence = fmt::format("at zxid {} {} has {}", zookeeper::hex(zxid), server, what),
+       .seen = checkers::Sighting{state_.now(), state_.now()}});
 }
 
-void ReplicaMonitor::tell(const coordination::Transaction& transaction, const zookeeper::Outcome& outcome, bool opens) const {
+void ReplicaMonitor::tell(const coordination::Transaction& transaction,
+                          const zookeeper::Outcome& outcome, bool opens) const {
   using coordination::EventType;
   const EventLog& events = state_.run.events;
   const Subject session = coordination::session_subject(outcome.session);
   const std::string zxid = " at zxid " + zookeeper::hex(transaction.zxid);
 
-  if (opens) events.add(std::string(event::session_opened), "opened " + session.name + zxid, {session}, Weight::detail);
+  if (opens)
+    events.add(std::string(event::session_opened), "opened " + session.name + zxid, {session},
+               Weight::detail);
   if (outcome.ends_session) {
     std::vector<Subject> subjects{session};
-    for (const coordination::Change& change : transaction.changes) subjects.push_back(coordination::znode_subject(change.path));
+    for (const coordination::Change& change : transaction.changes)
+      subjects.push_back(coordination::znode_subject(change.path));
     events.add(std::string(transaction.is_expiry ? event::session_expired : event::session_closed),
                (transaction.is_expiry ? "expired " : "closed ") + session.name + zxid, subjects,
                transaction.is_expiry ? Weight::alarming : Weight::notable);
   }
 
-  if (outcome.reply.code == zookeeper::OpCode::multi && outcome.reply.first_error() != zookeeper::ErrorCode::ok)
-    events.add("multi.failed", "undid a multi that had failed" + zxid, {{"znode", ""}}, Weight::routine);
+  if (outcome.reply.code == zookeeper::OpCode::multi &&
+      outcome.reply.first_error() != zookeeper::ErrorCode::ok)
+    events.add("multi.failed", "undid a multi that had failed" + zxid, {{"znode", ""}},
+               Weight::routine);
 
   for (const coordination::Change& change : transaction.changes) {
-    const std::string parent = change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
-    const std::vector subjects{coordination::znode_subject(change.path), coordination::znode_subject(parent)};
+    const std::string parent =
+        change.path.substr(0, std::max<std::size_t>(change.path.rfind('/'), 1));
+    const std::vector subjects{coordination::znode_subject(change.path),
+                               coordination::znode_subject(parent)};
     const std::string owner = change.owner != 0 ? " for " + session.name : "";
     if (change.type == EventType::created)
-      events.add(std::string(event::znode_created), "created " + change.path + owner + zxid, subjects, Weight::routine);
+      events.add(std::string(event::znode_created), "created " + change.path + owner + zxid,
+                 subjects, Weight::routine);
     if (change.type == EventType::deleted)
-      events.add(std::string(event::znode_deleted), "deleted " + change.path + zxid, subjects, Weight::routine);
-    if (change.type == EventType::data_changed) events.add("znode.set", "set " + change.path + zxid, subjects, Weight::routine);
+      events.add(std::string(event::znode_deleted), "deleted " + change.path + zxid, subjects,
+                 Weight::routine);
+    if (change.type == EventType::data_changed)
+      events.add("znode.set", "set " + change.path + zxid, subjects, Weight::routine);
   }
 }
 

@@ -16,8 +16,8 @@ class ReplicaMonitor {
   explicit ReplicaMonitor(RunState& state) : state_(state) {}
 
   /// Does not suspend.
-  void applied(const std::string& server, const zookeeper::State& replica, const zookeeper::Command& command,
-               const zookeeper::Outcome& outcome);
+  void applied(const std::string& server, const zookeeper::State& replica,
+               const zookeeper::Command& command, const zookeeper::Outcome& outcome);
   /// Compares the znodes of a server with the znodes that other servers had at the same zxid.
   void compare(const std::string& server, const zookeeper::State& replica);
 
@@ -27,7 +27,8 @@ class ReplicaMonitor {
     std::uint64_t hash = 0;
   };
 
-  void tell(const coordination::Transaction& transaction, const zookeeper::Outcome& outcome, bool opens) const;
+  void tell(const coordination::Transaction& transaction, const zookeeper::Outcome& outcome,
+            bool opens) const;
   void report(const std::string& server, zookeeper::Zxid zxid, const std::string& what);
 
   RunState& state_;

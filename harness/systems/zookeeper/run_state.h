@@ -15,7 +15,8 @@ namespace faultline::harness::zk {
 
 inline constexpr std::string_view super_credentials = "super:simulated";
 
-/// The kinds of events from which the page draws lifetimes. The first subject is the session or the znode.
+/// The kinds of events from which the page draws lifetimes. The first subject is the session or the
+/// znode.
 namespace event {
 inline constexpr std::string_view session_opened = "session.opened";
 inline constexpr std::string_view session_connected = "session.connected";
@@ -27,24 +28,29 @@ inline constexpr std::string_view leader_elected = "quorum.elected";
 }  // namespace event
 
 struct RunState {
-  explicit RunState(Run& its_run) : run(its_run), spec(spec_of(run.scenario)), registers(run), multis(run) {}
+  explicit RunState(Run& its_run)
+      : run(its_run), spec(spec_of(run.scenario)), registers(run), multis(run) {}
 
   Run& run;
   const ZooKeeperSpec& spec;
 
   // The input of the checkers.
   coordination::History history;
-  std::deque<coordination::SessionHistory> sessions;  // These sessions move into `history` at the end of the run. Until then, clients hold pointers to them.
+  /// These sessions move into `history` at the end of the run. Until then, clients hold pointers to
+  /// them.
+  std::deque<coordination::SessionHistory> sessions;
   LinearizableHistory<linearizability::Znodes> registers;
   LinearizableHistory<linearizability::MultiRegister> multis;
   std::int64_t last_value = 0;  // Each write uses a new value.
-  std::map<coordination::SessionId, Time> bound_at;  // The time at which the quorum last opened or resumed each session.
+  /// The time at which the quorum last opened or resumed each session.
+  std::map<coordination::SessionId, Time> bound_at;
   coordination::Zxid highest_token = 0;  // The highest token that the locked resource has seen.
   std::uint64_t fenced_writes = 0;  // The number of writes that the locked resource has refused.
-  bool has_refused_write = false;  // Whether a server has refused a write for lack of space.
+  bool has_refused_write = false;   // Whether a server has refused a write for lack of space.
 
   // What the running clients believe, by client name.
-  std::map<std::string, Time> step_done_at;  // The time at which each client last finished a step of its workload.
+  /// The time at which each client last finished a step of its workload.
+  std::map<std::string, Time> step_done_at;
   std::set<std::string> lock_holders;
   std::set<std::string> elected;
   std::map<std::string, std::string> registered_as;

@@ -17,9 +17,10 @@ constexpr Duration awaited_time_max = 12s;  // This time counts from the end of 
 // If two operations have the same name, returns the newer operation, whose response includes the
 // stat.
 zookeeper::OpCode code_named(std::string_view name) {
-  for (auto number = static_cast<int>(zookeeper::OpCode::who_am_i); number >= static_cast<int>(zookeeper::OpCode::close);
-       --number) {
-    if (name_of(static_cast<zookeeper::OpCode>(number)) == name) return static_cast<zookeeper::OpCode>(number);
+  for (auto number = static_cast<int>(zookeeper::OpCode::who_am_i);
+       number >= static_cast<int>(zookeeper::OpCode::close); --number) {
+    if (name_of(static_cast<zookeeper::OpCode>(number)) == name)
+      return static_cast<zookeeper::OpCode>(number);
   }
   return zookeeper::OpCode::error;
 }
@@ -33,14 +34,15 @@ zookeeper::AclEntry acl_entry_of(const std::string& text) {
 }
 
 zookeeper::Operation operation_of(std::string_view verb, const Value& fields) {
-  zookeeper::Operation operation{.code = code_named(verb),
-                                 .path = fields.text_of("path"),
-                                 .version = static_cast<std::int32_t>(fields.number_of("version", zookeeper::any_version)),
-                                 .mode = static_cast<zookeeper::CreateMode>(fields.number_of("mode", 0)),
-                                 .ttl_ms = fields.number_of("ttl", -1),
-                                 .watch = fields.text_of("watch") == "true",
-                                 .recursive = fields.text_of("recursive") == "true",
-                                 .watcher_type = static_cast<zookeeper::WatcherType>(fields.number_of("type", 3))};
+  zookeeper::Operation operation{
+      .code = code_named(verb),
+      .path = fields.text_of("path"),
+      .version = static_cast<std::int32_t>(fields.number_of("version", zookeeper::any_version)),
+      .mode = static_cast<zookeeper::CreateMode>(fields.number_of("mode", 0)),
+      .ttl_ms = fields.number_of("ttl", -1),
+      .watch = fields.text_of("watch") == "true",
+      .recursive = fields.text_of("recursive") == "true",
+      .watcher_type = static_cast<zookeeper::WatcherType>(fields.number_of("type", 3))};
   if (fields.find("data") != nullptr) operation.data = Slice::copy_of(fields.text_of("data"));
   const Value* const acl = fields.find("acl");
   if (acl == nullptr) operation.acl = zookeeper::open_acl();
@@ -51,9 +53,10 @@ zookeeper::Operation operation_of(std::string_view verb, const Value& fields) {
 
 zookeeper::Request request_of(const script::Step& step) {
   const Value& fields = step.request;
-  zookeeper::Request request{.operation = operation_of(step.verb, fields),
-                             .reconfig = {fields.text_of("joining"), fields.text_of("leaving"), fields.text_of("members"),
-                                          fields.number_of("from_version", -1)}};
+  zookeeper::Request request{
+      .operation = operation_of(step.verb, fields),
+      .reconfig = {fields.text_of("joining"), fields.text_of("leaving"), fields.text_of("members"),
+                   fields.number_of("from_version", -1)}};
   for (const Value& part : fields.items) {
     if (part.kind == Value::Kind::record) request.multi.push_back(operation_of(part.name, part));
   }
@@ -66,33 +69,40 @@ zookeeper::Request request_of(const script::Step& step) {
 
 Value reply_value(const zookeeper::Reply& reply) {
   Value value;
-  const auto add_number = [&](const char* name, std::int64_t number) { value.add(name, Value::of(std::to_string(number))); };
-  value.add("errors", reply.error == zookeeper::ErrorCode::ok ? Value::list_of({}) : Value::list_of({to_string(reply.error)}));
+  const auto add_number = [&](const char* name, std::int64_t number) {
+    value.add(name, Value::of(std::to_string(number)));
+  };
+  value.add("errors", reply.error == zookeeper::ErrorCode::ok
+                          ? Value::list_of({})
+                          : Value::list_of({to_string(reply.error)}));
   value.add("path", Value::of(reply.path));
-  value.add("data", reply.data ? Value::of(std::string(as_text(*reply.data))) : Value{Value::Kind::null});
+  value.add("data",
+            reply.data ? Value::of(std::string(as_text(*reply.data))) : Value{Value::Kind::null});
   value.add("names", Value::list_of(reply.names));
 
   std::vector<std::string> acl;
-  for (const auto& [permissions, id] : reply.acl) acl.push_back(std::to_string(permissions) + ":" + id.scheme + ":" + id.id);
+  for (const auto& [permissions, id] : reply.acl)
+    acl.push_back(std::to_string(permissions) + ":" + id.scheme + ":" + id.id);
   for (const zookeeper::Id& id : reply.ids) acl.push_back(id.scheme + ":" + id.id);
   value.add("acl", Value::list_of(acl));
 
   const zookeeper::Stat& stat = reply.stat;
-  for (const auto& [name, number] :
-       std::initializer_list<std::pair<const char*, std::int64_t>>{{"count", reply.count},
-                                                                   {"version", stat.version},
-                                                                   {"cversion", stat.cversion},
-                                                                   {"aversion", stat.aversion},
-                                                                   {"czxid", stat.czxid},
-                                                                   {"mzxid", stat.mzxid},
-                                                                   {"pzxid", stat.pzxid},
-                                                                   {"owner", stat.ephemeral_owner},
-                                                                   {"length", stat.data_length},
-                                                                   {"children", stat.num_children}}) {
+  for (const auto& [name, number] : std::initializer_list<std::pair<const char*, std::int64_t>>{
+           {"count", reply.count},
+           {"version", stat.version},
+           {"cversion", stat.cversion},
+           {"aversion", stat.aversion},
+           {"czxid", stat.czxid},
+           {"mzxid", stat.mzxid},
+           {"pzxid", stat.pzxid},
+           {"owner", stat.ephemeral_owner},
+           {"length", stat.data_length},
+           {"children", stat.num_children}}) {
     add_number(name, number);
   }
 
-  for (std::size_t i = 0; i < reply.multi.size(); ++i) value.add(std::to_string(i + 1), reply_value(reply.multi[i]));
+  for (std::size_t i = 0; i < reply.multi.size(); ++i)
+    value.add(std::to_string(i + 1), reply_value(reply.multi[i]));
   return value;
 }
 
@@ -110,7 +120,8 @@ class ScriptPlayer {
   Result<> run() {
     open("guest");
     while (const std::optional<script::Step> step = TRY(script_.next())) {
-      if (random_.chance({1, 12})) TRY(sleep_until(after(env_.clock.now(), random_.between(Duration{}, Duration(300ms)))));
+      if (random_.chance({1, 12}))
+        TRY(sleep_until(after(env_.clock.now(), random_.between(Duration{}, Duration(300ms)))));
       if (step->verb == "as") {
         open(step->request.items.at(0).text);
       } else {
@@ -131,15 +142,19 @@ class ScriptPlayer {
   void open(const std::string& user) {
     session_ = &sessions_[user];
     if (session_->client != nullptr) return;
-    zookeeper::ClientConfig config{.servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
-    for (const std::string& server : state_.run.topology.servers) config.servers.push_back({server, client_port});
+    zookeeper::ClientConfig config{
+        .servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
+    for (const std::string& server : state_.run.topology.servers)
+      config.servers.push_back({server, client_port});
     if (!user.starts_with("guest"))
-      config.credentials = {{"digest", user == "super" ? std::string(super_credentials) : user + ":secret"}};
+      config.credentials = {
+          {"digest", user == "super" ? std::string(super_credentials) : user + ":secret"}};
     config.on_connected = [session = session_](const Endpoint&) { ++session->connections; };
     config.on_event = [session = session_](const zookeeper::WatchEvent& event, zookeeper::Zxid) {
       session->events.push_back(std::string(name_of(event.type)) + ":" + event.path);
     };
-    session_->client = std::make_unique<zookeeper::Client>(env_, std::move(config), RandomStream(random_.next()));
+    session_->client =
+        std::make_unique<zookeeper::Client>(env_, std::move(config), RandomStream(random_.next()));
   }
 
   Result<> exchange(script::Step step) {
@@ -148,15 +163,19 @@ class ScriptPlayer {
       const zookeeper::Request request = request_of(step);
       const zookeeper::Response response = session_->client->call(request);
       const zookeeper::ErrorCode error = response.first_error();
-      if (error == zookeeper::ErrorCode::connection_loss) TRY(yield());  // The error may also mean that the fiber was cancelled. yield() fails in that case.
-      if (error == zookeeper::ErrorCode::connection_loss && !is_logged(request.code()) && !request.operation.watch) continue;
+      // The error may also mean that the fiber was cancelled. yield() fails in that case.
+      if (error == zookeeper::ErrorCode::connection_loss) TRY(yield());
+      if (error == zookeeper::ErrorCode::connection_loss && !is_logged(request.code()) &&
+          !request.operation.watch)
+        continue;
 
       Value value = reply_value(response);
       value.add("events", Value::list_of(std::exchange(session_->events, {})));
       if (script_.accepts(step, value)) return {};
       if (proves_nothing(error, step, value)) return Error(Errc::closed);
 
-      if (state_.run.is_over()) give_up = std::min(give_up, after(env_.clock.now(), awaited_time_max));
+      if (state_.run.is_over())
+        give_up = std::min(give_up, after(env_.clock.now(), awaited_time_max));
       if (!step.is_awaited || env_.clock.now() >= give_up) {
         state_.run.report(script_.refusal(step, spec_.name, to_string(value)));
         return Error(Errc::closed);
@@ -165,16 +184,20 @@ class ScriptPlayer {
     }
   }
 
-  // A session of the test may have expired, with its ephemeral znodes. A client that reconnects can miss events.
+  // A session of the test may have expired, with its ephemeral znodes. A client that reconnects can
+  // miss events.
   bool proves_nothing(zookeeper::ErrorCode error, const script::Step& step, const Value& value) {
     using enum zookeeper::ErrorCode;
-    if (error == connection_loss || error == session_expired || error == quota_exceeded || error == reconfig_in_progress)
+    if (error == connection_loss || error == session_expired || error == quota_exceeded ||
+        error == reconfig_in_progress)
       return true;
-    const bool is_of_watches = step.verb.ends_with("Watches") ||
-                               !script::matches(*step.pattern.find("events"), *value.find("events"), script_.variables);
+    const bool is_of_watches =
+        step.verb.ends_with("Watches") ||
+        !script::matches(*step.pattern.find("events"), *value.find("events"), script_.variables);
     if (is_of_watches && session_->connections > 1) return true;
     return std::ranges::any_of(sessions_, [](auto& one) {
-      return !closed_by_script(one.first) && one.second.client->call({.code = zookeeper::OpCode::sync, .path = "/"}).error != ok;
+      return !closed_by_script(one.first) &&
+             one.second.client->call({.code = zookeeper::OpCode::sync, .path = "/"}).error != ok;
     });
   }
 
@@ -196,8 +219,9 @@ class ScriptPlayer {
 Result<> play_script(Env& env, RunState& state, const ClientSpec& spec, RandomStream& random) {
   const Result<> played = ScriptPlayer(env, state, spec, random).run();
   if (!played && played.error() == Errc::malformed)
-    state.run.report(
-        {.anomaly = std::string(checkers::anomaly::unexpected_error), .sentence = played.error().detail, .variant = "script"});
+    state.run.report({.anomaly = std::string(checkers::anomaly::unexpected_error),
+                      .sentence = played.error().detail,
+                      .variant = "script"});
   if (played) state.step_done_at[spec.name] = state.now();
   return played || played.error() != Errc::cancelled ? Result<>() : played;
 }

@@ -37,7 +37,8 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
 
 }  // namespace
 
-ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes, HistoryMonitor& histories)
+ServerHost::ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas,
+                       VoteMonitor& votes, HistoryMonitor& histories)
     : state_(state),
       replicas_(replicas),
       votes_(votes),
@@ -59,19 +60,21 @@ void ServerHost::run(Env& env) {
 
   // If the recovery refuses the directory, the operator starts the server anyway.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
-  const Result<> ended = zookeeper::run_server(env, config_, stop,
-                                               {.on_opened = [this](zookeeper::Service& service) { opened(service); },
-                                                .on_ready = [this](const Endpoint&) { is_ready_ = true; },
-                                                .on_closing = [this] { service_ = nullptr; }});
+  const Result<> ended =
+      zookeeper::run_server(env, config_, stop,
+                            {.on_opened = [this](zookeeper::Service& service) { opened(service); },
+                             .on_ready = [this](const Endpoint&) { is_ready_ = true; },
+                             .on_closing = [this] { service_ = nullptr; }});
 
   if (!ended) {
     const Error error = ended.error();
     if (error == Errc::cancelled) return;
     state_.run.events.add("server.gave_up", "ended: " + to_string(error));
     const Scenario& scenario = state_.run.scenario;
-    const bool may_be_damaged = !scenario.bugs.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
-      return destroys_data(fault.kind);
-    });
+    const bool may_be_damaged =
+        !scenario.bugs.empty() || std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
+          return destroys_data(fault.kind);
+        });
     if (!error.injected && !(error == Errc::corrupt && may_be_damaged)) {
       state_.run.report({.anomaly = std::string(checkers::anomaly::unexpected_error),
                          .sentence = name_ + " ended: " + to_string(error),
@@ -93,11 +96,13 @@ void ServerHost::opened(zookeeper::Service& service) {
   zookeeper::Replica& replica = service.replica;
   snapshot_index_ = replica.core().snapshot().last.index;
 
-  replica.on_applied([this, &replica](const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
-    replicas_.applied(name_, replica.state(), command, outcome);
-  });
+  replica.on_applied(
+      [this, &replica](const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
+        replicas_.applied(name_, replica.state(), command, outcome);
+      });
   replica.on_replaced([this, &replica] {
-    state_.run.events.add("snapshot.loaded", "loaded a snapshot of zxid " + zookeeper::hex(replica.state().zxid),
+    state_.run.events.add("snapshot.loaded",
+                          "loaded a snapshot of zxid " + zookeeper::hex(replica.state().zxid),
                           {{"replica", name_}});
     replicas_.compare(name_, replica.state());
   });
@@ -118,7 +123,8 @@ void ServerHost::stepped(const raft::Core& core) {
   const EventLog& events = state_.run.events;
   if (!events.has_listener()) return;
   if (core.leads() && std::exchange(led_term_, core.term()) != core.term())
-    events.add(std::string(event::leader_elected), fmt::format("was elected leader in term {}", core.term().value()));
+    events.add(std::string(event::leader_elected),
+               fmt::format("was elected leader in term {}", core.term().value()));
   if (std::exchange(snapshot_index_, core.snapshot().last.index) != snapshot_index_)
     events.add("snapshot.written", "wrote a snapshot", {{"replica", name_}}, Weight::routine);
 }

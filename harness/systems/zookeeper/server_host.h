@@ -1,4 +1,5 @@
-// ServerHost: one simulated machine that runs a server, and starts it again after it has given up, as an operator would.
+// ServerHost: one simulated machine that runs a server, and starts it again after it has given up,
+// as an operator would.
 #pragma once
 
 #include "harness/systems/quorum/history_monitor.h"
@@ -11,7 +12,8 @@ namespace faultline::harness::zk {
 class ServerHost {
  public:
   /// Adds the node to the run. All arguments outlive this.
-  ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes, HistoryMonitor& histories);
+  ServerHost(RunState& state, std::int32_t id, ReplicaMonitor& replicas, VoteMonitor& votes,
+             HistoryMonitor& histories);
   ServerHost(const ServerHost&) = delete;
   ServerHost& operator=(const ServerHost&) = delete;
 

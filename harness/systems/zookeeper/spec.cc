@@ -5,17 +5,18 @@
 namespace faultline::harness::zk {
 
 EnumNames<Workload> names_of(Workload) {
-  static constexpr auto names = std::to_array<std::pair<Workload, std::string_view>>({{Workload::registers, "register"},
-                                                                                      {Workload::multi, "multi"},
-                                                                                      {Workload::queue, "queue"},
-                                                                                      {Workload::lock, "lock"},
-                                                                                      {Workload::election, "election"},
-                                                                                      {Workload::discovery, "discovery"},
-                                                                                      {Workload::watch, "watch"},
-                                                                                      {Workload::read, "read"},
-                                                                                      {Workload::secrets, "secrets"},
-                                                                                      {Workload::reconfig, "reconfig"},
-                                                                                      {Workload::script, "script"}});
+  static constexpr auto names =
+      std::to_array<std::pair<Workload, std::string_view>>({{Workload::registers, "register"},
+                                                            {Workload::multi, "multi"},
+                                                            {Workload::queue, "queue"},
+                                                            {Workload::lock, "lock"},
+                                                            {Workload::election, "election"},
+                                                            {Workload::discovery, "discovery"},
+                                                            {Workload::watch, "watch"},
+                                                            {Workload::read, "read"},
+                                                            {Workload::secrets, "secrets"},
+                                                            {Workload::reconfig, "reconfig"},
+                                                            {Workload::script, "script"}});
   return names;
 }
 
@@ -33,7 +34,8 @@ void describe(Fields& fields, ClientSpec& client) {
   fields.add("workload", client.workload, required);
   fields.add("count", client.count, {.min = 1, .max = 50, .fixed = true});
   fields.add("every", client.every, {.min = Duration(1ms).count()});
-  fields.add("session_timeout", client.session_timeout, {.min = Duration(1ms).count(), .max = Duration(1h).count()});
+  fields.add("session_timeout", client.session_timeout,
+             {.min = Duration(1ms).count(), .max = Duration(1h).count()});
   fields.add("scripts", client.scripts, fixed);
   fields.add("fencing", client.fencing);
 }

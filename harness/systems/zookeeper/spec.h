@@ -1,4 +1,5 @@
-// The tables of a scenario with system = "zookeeper". docs/zookeeper/simulation.md is their reference.
+// The tables of a scenario with system = "zookeeper". docs/zookeeper/simulation.md is their
+// reference.
 #pragma once
 
 #include <string>
@@ -9,7 +10,19 @@
 
 namespace faultline::harness::zk {
 
-enum class Workload : std::uint8_t { registers, multi, queue, lock, election, discovery, watch, read, secrets, reconfig, script };
+enum class Workload : std::uint8_t {
+  registers,
+  multi,
+  queue,
+  lock,
+  election,
+  discovery,
+  watch,
+  read,
+  secrets,
+  reconfig,
+  script
+};
 EnumNames<Workload> names_of(Workload);
 
 struct Ensemble {
@@ -44,7 +57,9 @@ void describe(Fields& fields, Ensemble& ensemble);
 void describe(Fields& fields, ClientSpec& client);
 void describe(Fields& fields, ZooKeeperSpec& spec);
 
-inline const ZooKeeperSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<ZooKeeperSpec>(); }
+inline const ZooKeeperSpec& spec_of(const Scenario& scenario) {
+  return scenario.spec.as<ZooKeeperSpec>();
+}
 
 /// Returns one ClientSpec for each client node, with the node's name and a count of 1.
 std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);

@@ -24,14 +24,15 @@ namespace zk {
 namespace {
 
 Catalog zookeeper_catalog() {
-  Catalog catalog{.name = "zookeeper",
-                  .bugs = {bugs::of_zookeeper.begin(), bugs::of_zookeeper.end()},
-                  .probes = {probes::of_zookeeper_service.begin(), probes::of_zookeeper_service.end()},
-                  .rules = {coordination::rules.begin(), coordination::rules.end()},
-                  .scenario_folder = "zookeeper/",
-                  .scenarios = {
+  Catalog catalog{
+      .name = "zookeeper",
+      .bugs = {bugs::of_zookeeper.begin(), bugs::of_zookeeper.end()},
+      .probes = {probes::of_zookeeper_service.begin(), probes::of_zookeeper_service.end()},
+      .rules = {coordination::rules.begin(), coordination::rules.end()},
+      .scenario_folder = "zookeeper/",
+      .scenarios = {
 #include "scenarios.inc"
-                  }};
+      }};
   catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
   catalog.bugs.push_back(&bugs::histories_not_compared);
   return catalog;
@@ -47,12 +48,16 @@ class ZooKeeperSystem final : public System {
   std::unique_ptr<Deployment> deploy(Run& run) const override {
     return has_program_servers(run.scenario) ? deploy_program_servers(run) : deploy_ensemble(run);
   }
-  bool is_forkable(const Scenario& scenario) const override { return !has_program_servers(scenario); }
+  bool is_forkable(const Scenario& scenario) const override {
+    return !has_program_servers(scenario);
+  }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     if (!has_program_servers(scenario)) return {};
     return {external_program(spec_of(scenario).ensemble.program)};
   }
-  bool can_reach(const Probe&, const Scenario& scenario) const override { return !has_program_servers(scenario); }
+  bool can_reach(const Probe&, const Scenario& scenario) const override {
+    return !has_program_servers(scenario);
+  }
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
     if (!has_program_servers(scenario)) return {};
     return {behaviour_row(spec_of(scenario).ensemble.program)};
@@ -73,14 +78,20 @@ class ZooKeeperSystem final : public System {
     }
     if (has_program_servers(scenario)) return topology;
 
-    topology.own_faults.insert(topology.own_faults.end(),
-                               {FaultKind::start_empty, FaultKind::restore_backup, FaultKind::copy_directory,
-                                FaultKind::found_anew, FaultKind::force_recovery});
-    topology.roles = {{std::string(role::leader)}, {std::string(role::follower)}, {std::string(role::replaceable)}};
-    topology.roles.push_back({std::string(role::lock_holder), lockers, true, [has_none = lockers.empty()](std::string_view) {
-                                return std::string(has_none ? "no client has workload = \"lock\"" : "");
+    topology.own_faults.insert(
+        topology.own_faults.end(),
+        {FaultKind::start_empty, FaultKind::restore_backup, FaultKind::copy_directory,
+         FaultKind::found_anew, FaultKind::force_recovery});
+    topology.roles = {{std::string(role::leader)},
+                      {std::string(role::follower)},
+                      {std::string(role::replaceable)}};
+    topology.roles.push_back({std::string(role::lock_holder), lockers, true,
+                              [has_none = lockers.empty()](std::string_view) {
+                                return std::string(has_none ? "no client has workload = \"lock\""
+                                                            : "");
                               }});
-    topology.files = {"identity", "identity.copy", "quorum/log", "quorum/vote", "quorum/promises", "quorum/snapshot-0-0"};
+    topology.files = {"identity",    "identity.copy",   "quorum/log",
+                      "quorum/vote", "quorum/promises", "quorum/snapshot-0-0"};
     return topology;
   }
 
@@ -93,17 +104,22 @@ class ZooKeeperSystem final : public System {
     if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
       if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
-        problems.add(item_path("client", i) + ".fencing", "only the workload 'lock' takes this key");
+        problems.add(item_path("client", i) + ".fencing",
+                     "only the workload 'lock' takes this key");
       if (spec.clients[i].workload != Workload::script && spec.clients[i].scripts.empty()) continue;
-      const std::string problem = script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
+      const std::string problem =
+          script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
       if (!problem.empty()) problems.add(item_path("client", i) + ".scripts", problem);
     }
 
     std::set<std::string> names;
     for (const ClientSpec& client : single_clients(spec)) {
-      const bool is_plain = !client.name.starts_with("server") && client.name.find_first_of("/ ") == std::string::npos;
+      const bool is_plain = !client.name.starts_with("server") &&
+                            client.name.find_first_of("/ ") == std::string::npos;
       if (!is_plain || !names.insert(client.name).second)
-        problems.add("client", "the name '" + client.name + "' is taken, or has a space or a slash; set another with name = ...");
+        problems.add("client",
+                     "the name '" + client.name +
+                         "' is taken, or has a space or a slash; set another with name = ...");
     }
   }
 
@@ -117,21 +133,26 @@ class ZooKeeperSystem final : public System {
     std::vector<bool> is_off{false};
     for (std::size_t i = 1; i < spec.clients.size(); ++i) {
       const ClientSpec& client = spec.clients[i];
-      is_off.push_back(!sampled.stays(SwarmGroup::clients,
-                                    "client " + (client.name.empty() ? std::string(name_of(client.workload)) : client.name)));
+      is_off.push_back(!sampled.stays(
+          SwarmGroup::clients,
+          "client " + (client.name.empty() ? std::string(name_of(client.workload)) : client.name)));
     }
     erase_marked(spec.clients, is_off);
     spec.clients = single_clients(spec);
   }
 
   std::vector<Division> divisions() const override {
-    const Division clients{"clients", [](const Scenario& scenario) { return spec_of(scenario).clients.size(); },
-                           [](Scenario scenario, const std::vector<bool>& out) {
-                             erase_marked(changed_spec_of(scenario).clients, out);
-                             return scenario;
-                           }};
+    const Division clients{
+        "clients", [](const Scenario& scenario) { return spec_of(scenario).clients.size(); },
+        [](Scenario scenario, const std::vector<bool>& out) {
+          erase_marked(changed_spec_of(scenario).clients, out);
+          return scenario;
+        }};
     const Division servers{
-        "servers", [](const Scenario& scenario) { return static_cast<std::size_t>(spec_of(scenario).ensemble.servers.low - 1); },
+        "servers",
+        [](const Scenario& scenario) {
+          return static_cast<std::size_t>(spec_of(scenario).ensemble.servers.low - 1);
+        },
         [](Scenario scenario, const std::vector<bool>& out) {
           Range<std::int64_t>& count = changed_spec_of(scenario).ensemble.servers;
           count.high = count.low -= std::ranges::count(out, true);
@@ -142,8 +163,8 @@ class ZooKeeperSystem final : public System {
 
   std::vector<std::string> needs(const Scenario& sampled) const override {
     const ZooKeeperSpec& spec = spec_of(sampled);
-    std::vector<std::string> parts{
-        fmt::format("{} server{}", spec.ensemble.servers.low, spec.ensemble.servers.low == 1 ? "" : "s")};
+    std::vector<std::string> parts{fmt::format("{} server{}", spec.ensemble.servers.low,
+                                               spec.ensemble.servers.low == 1 ? "" : "s")};
     for (const ClientSpec& client : spec.clients) parts.push_back("the client " + client.name);
     return parts;
   }
@@ -151,7 +172,8 @@ class ZooKeeperSystem final : public System {
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
     std::vector<std::string> words = System::settings_in_words(sampled);
     std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
-    words.insert(words.begin(), fmt::format("ZooKeeper with servers={}", spec_of(sampled).ensemble.servers.low));
+    words.insert(words.begin(),
+                 fmt::format("ZooKeeper with servers={}", spec_of(sampled).ensemble.servers.low));
     const std::vector<std::string>& command = spec_of(sampled).ensemble.program.command;
     if (!command.empty()) words.insert(words.begin(), "the real program " + command.front());
     return words;

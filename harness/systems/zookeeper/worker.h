@@ -1,4 +1,5 @@
-// Worker: a workload during one session. Its functions are the steps of the workloads, and fail when the session has ended.
+// Worker: a workload during one session. Its functions are the steps of the workloads, and fail
+// when the session has ended.
 //
 // workloads.cc has the main loop and the shared helpers. The steps are in data_workloads.cc and
 // recipes.cc.
@@ -28,7 +29,7 @@ class Worker {
  private:
   struct Hold {
     std::string path;
-    zookeeper::Zxid token = 0;  // The czxid of the znode.
+    zookeeper::Zxid token = 0;     // The czxid of the znode.
     zookeeper::Zxid acquired = 0;  // See GuardedWrite.
   };
 
@@ -37,7 +38,9 @@ class Worker {
   Result<> pause();
   /// Sends the request once. The outcome may be unknown.
   Result<Response> call(zookeeper::Request request);
-  Result<Response> call(Operation operation) { return call(zookeeper::Request{.operation = std::move(operation)}); }
+  Result<Response> call(Operation operation) {
+    return call(zookeeper::Request{.operation = std::move(operation)});
+  }
   /// Sends the operation, and retries after each connection loss.
   Result<Response> retry(const Operation& operation);
   Result<> await_event(std::int64_t seen, Time deadline = no_deadline);

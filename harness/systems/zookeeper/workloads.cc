@@ -16,7 +16,8 @@ std::vector<std::string> znodes_for(Workload workload) {
     case Workload::lock: return {"/lock"};
     case Workload::election: return {"/election", "/elected"};
     case Workload::discovery: return {"/services"};
-    case Workload::watch: return {"/settings", "/settings/key-0", "/settings/key-1", "/settings/key-2"};
+    case Workload::watch:
+      return {"/settings", "/settings/key-0", "/settings/key-1", "/settings/key-2"};
     case Workload::secrets: return {"/secrets"};
     default: return {};
   }
@@ -31,7 +32,11 @@ void run_workload(Env& env, RunState& state, const ClientSpec& spec) {
 }
 
 Worker::Worker(Env& env, RunState& state, const ClientSpec& spec, RandomStream& random)
-    : env_(env), state_(state), spec_(spec), random_(random), session_(env, state, spec, RandomStream(random.next())) {}
+    : env_(env),
+      state_(state),
+      spec_(spec),
+      random_(random),
+      session_(env, state, spec, RandomStream(random.next())) {}
 
 Worker::~Worker() {
   state_.lock_holders.erase(spec_.name);
@@ -49,7 +54,8 @@ Result<> Worker::run() {
   }
   for (;;) {
     TRY(pause());
-    // A request that waits for a connection would stay open for a long time, and make the search for a linearization hard.
+    // A request that waits for a connection would stay open for a long time, and make the search
+    // for a linearization hard.
     TRY(session_.client().wait_until([this] { return session_.client().is_connected(); }));
     TRY(step());
   }
@@ -72,12 +78,15 @@ Result<> Worker::step() {
   return {};
 }
 
-Result<> Worker::pause() { return sleep_until(after(env_.clock.now(), random_.between(spec_.every.low, spec_.every.high))); }
+Result<> Worker::pause() {
+  return sleep_until(after(env_.clock.now(), random_.between(spec_.every.low, spec_.every.high)));
+}
 
 Result<Response> Worker::call(zookeeper::Request request) {
   Response response = session_.client().call(std::move(request));
   if (response.error == ErrorCode::session_expired) return Error(Errc::closed);
-  if (response.error == ErrorCode::connection_loss) TRY(yield());  // The error may also mean that the fiber was cancelled. yield() fails in that case.
+  // The error may also mean that the fiber was cancelled. yield() fails in that case.
+  if (response.error == ErrorCode::connection_loss) TRY(yield());
   return response;
 }
 
@@ -85,7 +94,8 @@ Result<Response> Worker::retry(const Operation& operation) {
   for (;;) {
     Response response = TRY(call(operation));
     if (response.error == ErrorCode::quota_exceeded) TRY(pause());  // The server's disk is full.
-    if (response.error != ErrorCode::connection_loss && response.error != ErrorCode::quota_exceeded) return response;
+    if (response.error != ErrorCode::connection_loss && response.error != ErrorCode::quota_exceeded)
+      return response;
   }
 }
 
@@ -94,11 +104,14 @@ Result<> Worker::await_event(std::int64_t seen, Time deadline) {
 }
 
 Operation Worker::creation(std::string path, CreateMode mode) {
-  return {.code = OpCode::create2, .path = std::move(path), .acl = zookeeper::open_acl(), .mode = mode};
+  return {
+      .code = OpCode::create2, .path = std::move(path), .acl = zookeeper::open_acl(), .mode = mode};
 }
 
 Operation Worker::next_value_for(std::string path) {
-  return {.code = OpCode::set_data, .path = std::move(path), .data = Slice::copy_of(std::to_string(++state_.last_value))};
+  return {.code = OpCode::set_data,
+          .path = std::move(path),
+          .data = Slice::copy_of(std::to_string(++state_.last_value))};
 }
 
 std::string Worker::any_of(std::string_view prefix) {

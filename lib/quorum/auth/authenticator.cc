@@ -41,7 +41,8 @@ Result<> write_frame(Stream& stream, std::initializer_list<Bytes> parts, Time de
   return write_all(stream, Bytes(frame), deadline);
 }
 
-std::array<std::uint8_t, digest_bytes> sign(const ClusterKey::Secret& secret, std::initializer_list<Bytes> parts) {
+std::array<std::uint8_t, digest_bytes> sign(const ClusterKey::Secret& secret,
+                                            std::initializer_list<Bytes> parts) {
   hmac_sha256_ctx hmac{};
   hmac_sha256_set_key(&hmac, secret.size(), secret.data());
   for (const Bytes part : parts) hmac_sha256_update(&hmac, part.size(), part.data());
@@ -51,19 +52,29 @@ std::array<std::uint8_t, digest_bytes> sign(const ClusterKey::Secret& secret, st
 }
 
 bool is_equal(Bytes proof, Bytes expected) {
-  return proof.size() == expected.size() && memeql_sec(proof.data(), expected.data(), expected.size()) != 0;
+  return proof.size() == expected.size() &&
+         memeql_sec(proof.data(), expected.data(), expected.size()) != 0;
 }
 
 }  // namespace
 
-bool is_hello(Bytes frame) { return frame.size() == hello_bytes && load_be<std::int32_t>(frame.data()) == hello_mark; }
+bool is_hello(Bytes frame) {
+  return frame.size() == hello_bytes && load_be<std::int32_t>(frame.data()) == hello_mark;
+}
 
-Authenticator::Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key, Dial dial)
-    : env_(env), self_(self), dial_(std::move(dial)), key_(key), random_(env.random.stream("nonces")) {}
+Authenticator::Authenticator(Env& env, std::int32_t self, const std::optional<ClusterKey>& key,
+                             Dial dial)
+    : env_(env),
+      self_(self),
+      dial_(std::move(dial)),
+      key_(key),
+      random_(env.random.stream("nonces")) {}
 
-Result<std::unique_ptr<Stream>> Authenticator::connect(std::int32_t node, const Endpoint& endpoint, Time deadline,
-                                                       const Dial& dial) {
-  const auto open = [&] { return dial ? dial(endpoint, deadline) : env_.network.connect(endpoint, deadline); };
+Result<std::unique_ptr<Stream>> Authenticator::connect(std::int32_t node, const Endpoint& endpoint,
+                                                       Time deadline, const Dial& dial) {
+  const auto open = [&] {
+    return dial ? dial(endpoint, deadline) : env_.network.connect(endpoint, deadline);
+  };
   std::unique_ptr<Stream> stream = TRY(open());
   if (!key_) return stream;
   const Result<> proven = prove(*stream, node, deadline);
@@ -83,11 +94,15 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
 
   std::array<std::uint8_t, word_bytes + 2 * digest_bytes> challenge{};
   TRY(read_exactly(stream, challenge, deadline));
-  if (load_be<std::uint32_t>(challenge.data()) != 2 * digest_bytes) return Error(Errc::malformed, "expected a challenge");
+  if (load_be<std::uint32_t>(challenge.data()) != 2 * digest_bytes)
+    return Error(Errc::malformed, "expected a challenge");
   const Bytes nonce = Bytes(challenge).subspan(word_bytes, digest_bytes);
   const Bytes peers_proof = Bytes(challenge).last(digest_bytes);
-  const auto expected = [&](const ClusterKey::Secret& secret) { return sign(secret, {as_bytes(acceptor_role), hello, nonce}); };
-  const bool uses_other = key_->also_accepted && is_equal(peers_proof, expected(*key_->also_accepted));
+  const auto expected = [&](const ClusterKey::Secret& secret) {
+    return sign(secret, {as_bytes(acceptor_role), hello, nonce});
+  };
+  const bool uses_other =
+      key_->also_accepted && is_equal(peers_proof, expected(*key_->also_accepted));
   const ClusterKey::Secret secret = uses_other ? *key_->also_accepted : key_->secret;
   Result<> verified = verify(peers_proof, expected(secret), node, stream.peer());
   // An acceptor with a different key gets zeros instead of a proof, so that its log also reports
@@ -97,18 +112,22 @@ Result<> Authenticator::prove(Stream& stream, std::int32_t node, Time deadline) 
   return verified;
 }
 
-Result<Authenticator::Admitted> Authenticator::accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline) {
+Result<Authenticator::Admitted> Authenticator::accept(Stream& stream, Bytes hello,
+                                                      const NextFrame& next, Time deadline) {
   ENSURE(is_hello(hello));
   if (!key_) return Error(Errc::unsupported, "this node has no cluster key");
-  if (load_be<std::int32_t>(hello.data() + acceptor_at) != self_) return Error(Errc::invalid_argument, "a hello to another node");
+  if (load_be<std::int32_t>(hello.data() + acceptor_at) != self_)
+    return Error(Errc::invalid_argument, "a hello to another node");
   const Digest nonce = sample_nonce();
   const ClusterKey::Secret secret = key_->secret;
   const Digest own_proof = sign(secret, {as_bytes(acceptor_role), hello, nonce});
   TRY(write_frame(stream, {nonce, own_proof}, deadline));
   const Slice proof = TRY(next());
   const auto connector = load_be<std::int32_t>(hello.data() + connector_at);
-  TRY(verify(proof, sign(secret, {as_bytes(connector_role), hello, nonce}), connector, stream.peer()));
-  if (!key_->accepts(secret)) return Error(Errc::invalid_argument, "the key was replaced during the handshake");
+  TRY(verify(proof, sign(secret, {as_bytes(connector_role), hello, nonce}), connector,
+             stream.peer()));
+  if (!key_->accepts(secret))
+    return Error(Errc::invalid_argument, "the key was replaced during the handshake");
   const auto entry = admitted_.emplace(admitted_.end(), &stream, secret);
   return Admitted(&stream, [this, entry](void*) { admitted_.erase(entry); });
 }
@@ -122,17 +141,22 @@ Result<> Authenticator::follow_key(const ReadKey& read) {
     if (*key == *key_) continue;
     key_ = *key;
     // The first bytes of a digest tell an operator which key a node has, and nothing about the key.
-    const auto name_of = [](const ClusterKey::Secret& secret) { return load_be<std::uint16_t>(sign(secret, {}).data()); };
-    env_.trace.emit(key_changed,
-                    {{"uses", name_of(key_->secret)},
-                     {"also_accepts", key_->also_accepted ? std::to_string(name_of(*key_->also_accepted)) : "none"}});
+    const auto name_of = [](const ClusterKey::Secret& secret) {
+      return load_be<std::uint16_t>(sign(secret, {}).data());
+    };
+    env_.trace.emit(
+        key_changed,
+        {{"uses", name_of(key_->secret)},
+         {"also_accepts",
+          key_->also_accepted ? std::to_string(name_of(*key_->also_accepted)) : "none"}});
     for (const auto& [stream, secret] : admitted_) {
       if (!key_->accepts(secret)) stream->reset();
     }
   }
 }
 
-/// The seam's random numbers differ from start to start, but they are not secret. The key makes the nonce unpredictable.
+/// The seam's random numbers differ from start to start, but they are not secret. The key makes the
+/// nonce unpredictable.
 Authenticator::Digest Authenticator::sample_nonce() {
   std::array<std::uint8_t, 2 * sizeof(std::uint64_t)> unique{};
   store_be(unique.data(), random_.next());
@@ -140,16 +164,20 @@ Authenticator::Digest Authenticator::sample_nonce() {
   return sign(key_->secret, {as_bytes("nonce"), unique});
 }
 
-Result<> Authenticator::verify(Bytes proof, const Digest& expected, std::int32_t node, const Endpoint& address) {
+Result<> Authenticator::verify(Bytes proof, const Digest& expected, std::int32_t node,
+                               const Endpoint& address) {
   if (is_equal(proof, expected)) {
     reported_.erase(node);
     return {};
   }
   if (reported_.size() >= reported_max) reported_.clear();
   if (reported_.insert(node).second) {
-    env_.trace.emit(wrong_key, {{"node", node},
-                                {"host", address.host},
-                                {"remedy", "that node and this one have different cluster keys: see `faultline key --help`"}});
+    env_.trace.emit(
+        wrong_key,
+        {{"node", node},
+         {"host", address.host},
+         {"remedy",
+          "that node and this one have different cluster keys: see `faultline key --help`"}});
   }
   return Error(Errc::invalid_argument, "the peer has another cluster key");
 }

@@ -1,13 +1,14 @@
-// Authenticator: both ends of a connection between two nodes prove that they have the cluster's key, before anything else is
-// said.
+// Authenticator: both ends of a connection between two nodes prove that they have the cluster's
+// key, before anything else is said.
 //
 //   connector -> acceptor   hello       both node ids, a nonce
 //   acceptor -> connector   challenge   another nonce, the acceptor's proof
 //   connector -> acceptor   response    the connector's proof; its first request may follow at once
 //
-// A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass mutual authentication of
-// ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the role a reflection, and the node ids a relay to a third
-// node. The handshake does not protect the bytes after it: TLS around it does. Format: docs/internals/formats/quorum.md.
+// A proof is an HMAC-SHA-256 of the prover's role, the hello and the second nonce: the three-pass
+// mutual authentication of ISO/IEC 9798-4. The key is never sent. The nonces defeat a replay, the
+// role a reflection, and the node ids a relay to a third node. The handshake does not protect the
+// bytes after it: TLS around it does. Format: docs/internals/formats/quorum.md.
 //
 // The acceptor chooses the key. During a key rotation a connector knows two keys, and responds with
 // the matching key.
@@ -27,7 +28,8 @@
 
 namespace faultline::quorum {
 
-/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at the end of the stream.
+/// Returns the next frame of an accepted stream, without its length. Suspends. Errors: any, also at
+/// the end of the stream.
 using NextFrame = std::function<Result<Slice>()>;
 
 /// Opens a stream instead of Network::connect, for example a TLS stream.
@@ -51,17 +53,20 @@ class Authenticator {
 
   /// Opens a stream to `node`. If the key is not required and the peer has no key, the stream is
   /// unauthenticated. Suspends.
-  /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated or malformed (the peer has no
-  /// key, or is another node).
-  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline) {
+  /// Errors: as Network::connect and Stream; invalid_argument (the peer has another key); truncated
+  /// or malformed (the peer has no key, or is another node).
+  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint,
+                                          Time deadline) {
     return connect(node, endpoint, deadline, dial_);
   }
   /// Like connect() above, for a listener other than the quorum's.
-  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint, Time deadline, const Dial& dial);
+  Result<std::unique_ptr<Stream>> connect(std::int32_t node, const Endpoint& endpoint,
+                                          Time deadline, const Dial& dial);
 
   /// Runs the acceptor's side of the handshake. Succeeds if the peer is a node of the cluster.
   /// Requires: is_hello(hello). Suspends.
-  /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another node); unsupported (no key here).
+  /// Errors: as Stream and `next`; invalid_argument (a wrong proof, or the peer wants another
+  /// node); unsupported (no key here).
   Result<Admitted> accept(Stream& stream, Bytes hello, const NextFrame& next, Time deadline);
 
   /// Applies each change of the key's secrets within a second. Does not change whether a key is

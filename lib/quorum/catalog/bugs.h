@@ -8,21 +8,28 @@
 
 namespace faultline::bugs {
 
-inline constexpr Bug histories_not_compared{"histories-not-compared", "entries with equal term and index are taken for the same",
-                                            "a node drops the messages of a node that has another history"};
-inline constexpr Bug kafka_15489{"kafka-15489", "a leader that hears from no majority stays leader", "it resigns (check quorum)"};
-inline constexpr Bug raft_figure_8{"raft-figure-8", "an entry of an older term is committed by counting replicas",
+inline constexpr Bug histories_not_compared{
+    "histories-not-compared", "entries with equal term and index are taken for the same",
+    "a node drops the messages of a node that has another history"};
+inline constexpr Bug kafka_15489{"kafka-15489", "a leader that hears from no majority stays leader",
+                                 "it resigns (check quorum)"};
+inline constexpr Bug raft_figure_8{"raft-figure-8",
+                                   "an entry of an older term is committed by counting replicas",
                                    "only entries of the current term are committed by counting"};
-inline constexpr Bug raft_single_server_change{"raft-single-server-change",
-                                               "voters may change before an entry of the leader's term is committed",
-                                               "voters change only after an entry of the leader's term is committed"};
-inline constexpr Bug raft_vote_not_persisted{"raft-vote-not-persisted", "a vote response is sent before the vote is on the disk",
-                                             "a vote response is sent after the vote is on the disk"};
-inline constexpr Bug redpanda_17731{"redpanda-17731", "a delayed append cuts off entries that match it",
+inline constexpr Bug raft_single_server_change{
+    "raft-single-server-change",
+    "voters may change before an entry of the leader's term is committed",
+    "voters change only after an entry of the leader's term is committed"};
+inline constexpr Bug raft_vote_not_persisted{
+    "raft-vote-not-persisted", "a vote response is sent before the vote is on the disk",
+    "a vote response is sent after the vote is on the disk"};
+inline constexpr Bug redpanda_17731{"redpanda-17731",
+                                    "a delayed append cuts off entries that match it",
                                     "an append skips the entries that are there already"};
 
 /// Every constant above, in the order in which commands list them.
-inline constexpr std::array of_quorum{&histories_not_compared,  &kafka_15489,   &raft_figure_8, &raft_single_server_change,
+inline constexpr std::array of_quorum{&histories_not_compared,  &kafka_15489,
+                                      &raft_figure_8,           &raft_single_server_change,
                                       &raft_vote_not_persisted, &redpanda_17731};
 
 }  // namespace faultline::bugs

@@ -7,25 +7,39 @@
 
 namespace faultline::probes {
 
-inline constexpr Probe older_term_on_majority{"older_term_on_majority",
-                                              "a majority has an entry of an older term, and none of the present one"};
-inline constexpr Probe removed_leader_resigns{"removed_leader_resigns", "the leader of the quorum has committed its own removal"};
-inline constexpr Probe candidate_stands{"candidate_stands", "a voter raises the term to stand for election"};
-inline constexpr Probe vote_given{
-    .name = "vote_given", .meaning = "a voter decides for a candidate, its subject", .has_subject = true};
-inline constexpr Probe votes_split{"votes_split", "a voter refuses a candidate because it has voted for another"};
-inline constexpr Probe vote_outlasts_election{"vote_outlasts_election",
-                                              "an election times out while the last vote is still being written"};
+inline constexpr Probe older_term_on_majority{
+    "older_term_on_majority",
+    "a majority has an entry of an older term, and none of the present one"};
+inline constexpr Probe removed_leader_resigns{
+    "removed_leader_resigns", "the leader of the quorum has committed its own removal"};
+inline constexpr Probe candidate_stands{"candidate_stands",
+                                        "a voter raises the term to stand for election"};
+inline constexpr Probe vote_given{.name = "vote_given",
+                                  .meaning = "a voter decides for a candidate, its subject",
+                                  .has_subject = true};
+inline constexpr Probe votes_split{"votes_split",
+                                   "a voter refuses a candidate because it has voted for another"};
+inline constexpr Probe vote_outlasts_election{
+    "vote_outlasts_election", "an election times out while the last vote is still being written"};
 inline constexpr Probe controller_elected{"controller_elected", "a voter has won an election"};
-inline constexpr Probe entries_truncated{"entries_truncated", "a node of the quorum gives up entries that contradict its leader"};
-inline constexpr Probe voter_change_truncated{"voter_change_truncated", "a change of voters is among the truncated entries"};
-inline constexpr Probe append_overtaken{"append_overtaken", "an append arrives that ends before the log does"};
-inline constexpr Probe voters_change{"voters_change", "the leader of the quorum appends a change of voters"};
-inline constexpr Probe quorum_lost{"quorum_lost", "the leader of the quorum resigns because no majority responds"};
-inline constexpr Probe snapshot_installed{"snapshot_installed", "a node of the quorum installs the snapshot of its leader"};
-inline constexpr Probe snapshot_chunk_lost{"snapshot_chunk_lost", "the leader of the quorum sends a chunk of a snapshot again"};
-inline constexpr Probe other_history_met{"other_history_met", "a node of the quorum meets a node that has another history"};
-inline constexpr Probe left_out{"left_out", "a node stops taking part, because the majority has another history"};
+inline constexpr Probe entries_truncated{
+    "entries_truncated", "a node of the quorum gives up entries that contradict its leader"};
+inline constexpr Probe voter_change_truncated{"voter_change_truncated",
+                                              "a change of voters is among the truncated entries"};
+inline constexpr Probe append_overtaken{"append_overtaken",
+                                        "an append arrives that ends before the log does"};
+inline constexpr Probe voters_change{"voters_change",
+                                     "the leader of the quorum appends a change of voters"};
+inline constexpr Probe quorum_lost{"quorum_lost",
+                                   "the leader of the quorum resigns because no majority responds"};
+inline constexpr Probe snapshot_installed{
+    "snapshot_installed", "a node of the quorum installs the snapshot of its leader"};
+inline constexpr Probe snapshot_chunk_lost{
+    "snapshot_chunk_lost", "the leader of the quorum sends a chunk of a snapshot again"};
+inline constexpr Probe other_history_met{
+    "other_history_met", "a node of the quorum meets a node that has another history"};
+inline constexpr Probe left_out{
+    "left_out", "a node stops taking part, because the majority has another history"};
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_quorum{&older_term_on_majority,

@@ -17,9 +17,11 @@ constexpr TracePoint snapshot_installed{"quorum.snapshot_installed", TraceLevel:
 constexpr TracePoint snapshot_unreadable{"quorum.snapshot_unreadable", TraceLevel::warning};
 constexpr TracePoint voters_changed{"quorum.voters_changed", TraceLevel::info};
 
-// The longest delay that buggify adds before an entry is applied: other nodes may have acted on it long before.
+// The longest delay that buggify adds before an entry is applied: other nodes may have acted on it
+// long before.
 constexpr Duration late_apply = 20ms;
-// More entries may be committed while a state machine yields. They must not postpone stepped() and snapshots for ever.
+// More entries may be committed while a state machine yields. They must not postpone stepped() and
+// snapshots for ever.
 constexpr int yielding_entries_max = 64;
 
 }  // namespace
@@ -27,7 +29,9 @@ constexpr int yielding_entries_max = 64;
 void Node::apply_committed() {
   while (!ended_) {
     const raft::Position before = applied_;
-    if (env_.buggify.fires("quorum.apply_late") && !sleep_until(after(env_.clock.now(), late_apply))) return;
+    if (env_.buggify.fires("quorum.apply_late") &&
+        !sleep_until(after(env_.clock.now(), late_apply)))
+      return;
     if (const Result<> result = apply_all(); !result) return fail(result.error());
     if (applied_ != before || view() != told_) {
       told_ = view();
@@ -94,7 +98,8 @@ Result<> Node::install(const PendingReset& pending) {
   TRY(machine_.reset(snapshot.last, *data));
   applied_bytes_ = 0;
   settle(snapshot.last);
-  env_.trace.emit(snapshot_installed, {{"index", snapshot.last.index.value()}, {"bytes", snapshot.size_bytes}});
+  env_.trace.emit(snapshot_installed,
+                  {{"index", snapshot.last.index.value()}, {"bytes", snapshot.size_bytes}});
   return {};
 }
 
@@ -107,7 +112,8 @@ void Node::settle(raft::Position up_to) {
     waiter.finish(known_outcome(waiter.position));
     return waiters_.erase(it);
   };
-  for (auto it = waiters_.begin(); it != waiters_.end() && it->first <= up_to.index;) it = finish(it);
+  for (auto it = waiters_.begin(); it != waiters_.end() && it->first <= up_to.index;)
+    it = finish(it);
   if (!newer_term) return;
   for (auto it = waiters_.begin(); it != waiters_.end();)
     it = it->second->position.term < up_to.term ? finish(it) : std::next(it);
@@ -121,14 +127,16 @@ Result<> Node::known_outcome(const raft::Position& position) const {
   // applied.
   if (position.index > applied_.index) return replaced();
   const std::optional<raft::Term> term = core_.log().term_at(position.index);
-  if (!term) return Error(Errc::unsupported, "a snapshot has replaced the entry: its outcome is unknown");
+  if (!term)
+    return Error(Errc::unsupported, "a snapshot has replaced the entry: its outcome is unknown");
   if (*term != position.term) return replaced();
   return {};
 }
 
 void Node::consider_snapshot() {
   // Without the second bound, a large state would be written again for every few changes.
-  const bool due = applied_bytes_ >= std::max(config_.snapshot_after_bytes, core_.snapshot().size_bytes / 4);
+  const bool due =
+      applied_bytes_ >= std::max(config_.snapshot_after_bytes, core_.snapshot().size_bytes / 4);
   if (due || (applied_bytes_ > 0 && env_.buggify.fires("quorum.snapshot_now"))) begin_snapshot();
 }
 
@@ -146,8 +154,8 @@ void Node::begin_snapshot() {
 }
 
 Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_piece) {
-  // Committed entries may not be durable here yet, if the other nodes' disks are faster. Meanwhile a newer snapshot may have come
-  // from the leader.
+  // Committed entries may not be durable here yet, if the other nodes' disks are faster. Meanwhile
+  // a newer snapshot may have come from the leader.
   const auto overtaken = [&] { return ended_ || core_.snapshot().last.index > last.index; };
   TRY(durable_.wait_until([&] { return overtaken() || core_.durable_index() >= last.index; }));
   if (overtaken()) return {};
@@ -158,7 +166,8 @@ Result<> Node::take_snapshot(raft::Position last, const SnapshotPieces& next_pie
     if (piece.empty()) break;
     TRY(store_->append_to(draft, piece));
   }
-  if (overtaken() || (core_.snapshot().last == last && core_.snapshot().size_bytes != draft.bytes)) return {};
+  if (overtaken() || (core_.snapshot().last == last && core_.snapshot().size_bytes != draft.bytes))
+    return {};
 
   const raft::SnapshotMeta snapshot = core_.describe_snapshot(last.index, draft.bytes);
   ENSURE(snapshot.last == last);
@@ -189,8 +198,8 @@ void Node::send_chunks() {
   sending_chunks_ = false;
 }
 
-/// Checks the whole snapshot before it sends the first chunk, and sends the bytes that were checked: the receiver computes its
-/// own checksum, and would not notice damage.
+/// Checks the whole snapshot before it sends the first chunk, and sends the bytes that were
+/// checked: the receiver computes its own checksum, and would not notice damage.
 Result<> Node::send_chunk(raft::ChunkToSend chunk) {
   auto& body = std::get<raft::SnapshotChunk>(chunk.message.body);
   auto checked = sent_snapshots_.find(body.snapshot.last);
@@ -205,7 +214,9 @@ Result<> Node::send_chunk(raft::ChunkToSend chunk) {
 
 void Node::forget_sent_snapshots() {
   const std::vector<raft::Position> under_way = core_.snapshots_in_transfer();
-  std::erase_if(sent_snapshots_, [&](const auto& sent) { return std::ranges::find(under_way, sent.first) == under_way.end(); });
+  std::erase_if(sent_snapshots_, [&](const auto& sent) {
+    return std::ranges::find(under_way, sent.first) == under_way.end();
+  });
 }
 
 }  // namespace faultline::quorum

@@ -27,7 +27,8 @@ bool Node::has_departed(raft::NodeId node, const Endpoint& listener) {
   int refusals = 0;
   for (const Duration pause : probe_pauses) {
     if (!sleep_until(after(env_.clock.now(), pause)) || transport_.has_link(node)) return false;
-    const auto probe = env_.network.connect(listener, after(env_.clock.now(), config_.raft.election_timeout));
+    const auto probe =
+        env_.network.connect(listener, after(env_.clock.now(), config_.raft.election_timeout));
     if (!probe && probe.error() == Errc::timed_out) return false;
     refusals = !probe && probe.error() == Errc::connection_refused ? refusals + 1 : 0;
     if (refusals < refusals_needed || transport_.has_link(node)) continue;

@@ -27,7 +27,8 @@ constexpr int sighting_timeouts = 10;
 constexpr std::size_t sightings_max = 1024;
 
 bool is_from_leader(const raft::Message& message) {
-  return std::holds_alternative<raft::AppendRequest>(message.body) || std::holds_alternative<raft::SnapshotChunk>(message.body);
+  return std::holds_alternative<raft::AppendRequest>(message.body) ||
+         std::holds_alternative<raft::SnapshotChunk>(message.body);
 }
 
 }  // namespace
@@ -37,13 +38,16 @@ bool Node::admits(const ClusterMessage& received) {
   const raft::Message& message = received.message;
   const auto* const introduction = std::get_if<raft::Introduction>(&message.body);
   if (!shares_history(received)) {
-    if (introduction == nullptr || introduction->wants_reply) introduce_to(message.from.node, {.wants_reply = false});
+    if (introduction == nullptr || introduction->wants_reply)
+      introduce_to(message.from.node, {.wants_reply = false});
     return false;
   }
-  if (is_recovered_beside(received)) met_other_history(message.from.node, raft::Divergence::recovery);
+  if (is_recovered_beside(received))
+    met_other_history(message.from.node, raft::Divergence::recovery);
   if (is_left_out()) return false;
 
-  if (others_.remove(message.from.node)) env_.trace.emit(same_history, {{"node", message.from.node.value()}});
+  if (others_.remove(message.from.node))
+    env_.trace.emit(same_history, {{"node", message.from.node.value()}});
   return introduction == nullptr;
 }
 
@@ -61,11 +65,12 @@ bool Node::shares_history(const ClusterMessage& message) {
   // Known bug: a log of another history matches wherever it has the same terms.
   if (bug(bugs::histories_not_compared)) return true;
 
-  // After a power loss this node may not know in which term its snapshot was committed. A leader that it would follow must have
-  // those entries in any case.
+  // After a power loss this node may not know in which term its snapshot was committed. A leader
+  // that it would follow must have those entries in any case.
   raft::History own = core_.history();
   const raft::Term term = message.message.term;
-  if (is_from_leader(message.message) && term >= core_.term()) own.commit_term = std::min(own.commit_term, term);
+  if (is_from_leader(message.message) && term >= core_.term())
+    own.commit_term = std::min(own.commit_term, term);
 
   const std::optional<raft::Divergence> divergence = raft::find_divergence(own, *message.history);
   if (divergence) met_other_history(message.message.from.node, *divergence);
@@ -77,15 +82,17 @@ void Node::met_other_history(raft::NodeId node, raft::Divergence divergence) {
   if (others_.nodes().size() >= sightings_max && !others_.nodes().contains(node)) return;
   if (others_.add(node, divergence, env_.clock.now())) {
     reachable(probes::other_history_met);
-    env_.trace.emit(other_history,
-                    {{"node", node.value()}, {"cause", raft::cause_of(divergence)}, {"remedy", raft::history_remedy}});
+    env_.trace.emit(other_history, {{"node", node.value()},
+                                    {"cause", raft::cause_of(divergence)},
+                                    {"remedy", raft::history_remedy}});
   }
   if (is_left_out()) return;
 
   std::set<raft::NodeId> configured(config_.raft.bootstrap.begin(), config_.raft.bootstrap.end());
   configured.insert(config_.self.node);
   // A leader proves that its quorum has a majority.
-  if (divergence != raft::Divergence::recovery && !others_.outnumber(core_.voters(), configured)) return;
+  if (divergence != raft::Divergence::recovery && !others_.outnumber(core_.voters(), configured))
+    return;
 
   reachable(probes::left_out);
   left_out_.set();
@@ -104,12 +111,14 @@ std::string Node::history_conflict() const {
   if (works || others_.nodes().empty()) return {};
 
   const std::vector<std::int32_t> nodes = nodes_of_other_histories();
-  const std::string others = nodes.size() == 1
-                                 ? fmt::format("server {} of its cluster or ensemble has", nodes.front())
-                                 : fmt::format("servers {} of its cluster or ensemble have", fmt::join(nodes, ", "));
-  const std::string_view state = is_left_out() ? "is left out until it is restarted, and keeps its data" : "has no leader";
-  return fmt::format("server {} {}; {} another history ({})", config_.self.node.value(), state, others,
-                     raft::cause_of(others_.nodes().begin()->second.divergence));
+  const std::string others =
+      nodes.size() == 1
+          ? fmt::format("server {} of its cluster or ensemble has", nodes.front())
+          : fmt::format("servers {} of its cluster or ensemble have", fmt::join(nodes, ", "));
+  const std::string_view state =
+      is_left_out() ? "is left out until it is restarted, and keeps its data" : "has no leader";
+  return fmt::format("server {} {}; {} another history ({})", config_.self.node.value(), state,
+                     others, raft::cause_of(others_.nodes().begin()->second.divergence));
 }
 
 const Slice& Node::introduction() {
@@ -117,7 +126,8 @@ const Slice& Node::introduction() {
   if (!introduction_.empty() && introduced_commit_ == history.commit) return introduction_;
 
   const raft::Message message{core_.self(), core_.self(), core_.term(), raft::Introduction{}};
-  const Slice frame = concatenate(message_frame({.cluster_id = config_.cluster_id, .message = message, .history = history}));
+  const Slice frame = concatenate(
+      message_frame({.cluster_id = config_.cluster_id, .message = message, .history = history}));
   introduction_ = frame.from(codec::frame_length_bytes);
   introduced_commit_ = history.commit;
   return introduction_;
@@ -127,8 +137,9 @@ void Node::introduce_to(raft::NodeId node, raft::Introduction introduction) {
   transport_.send({core_.self(), {node, {}}, core_.term(), introduction});
 }
 
-/// A node that has met another history asks all voters and configured nodes, to learn which side has the majority. A leader
-/// always asks the configured nodes that it does not serve, because two quorums without a common voter would never meet.
+/// A node that has met another history asks all voters and configured nodes, to learn which side
+/// has the majority. A leader always asks the configured nodes that it does not serve, because two
+/// quorums without a common voter would never meet.
 std::set<raft::NodeId> Node::nodes_to_ask() const {
   const auto* const leader = std::get_if<raft::Leader>(&core_.role());
   const bool has_met_other = !others_.nodes().empty();

@@ -20,7 +20,8 @@ StoreOptions store_options(const NodeConfig& config) {
   options.self = config.self;
   options.io_timeout = config.io_timeout;
   options.piece_bytes = config.piece_bytes;
-  options.has_peers = std::ranges::any_of(config.bootstrap, [&](const auto& node) { return node.first != config.self.node; });
+  options.has_peers = std::ranges::any_of(
+      config.bootstrap, [&](const auto& node) { return node.first != config.self.node; });
   return options;
 }
 
@@ -32,9 +33,9 @@ NodeConfig with_bootstrap(NodeConfig config) {
 
 TransportOptions transport_options(const NodeConfig& config) {
   const raft::Config& raft = config.raft;
-  // The silence is longer than an election takes, and shorter than the time for which a leader serves a silent observer. A node
-  // that cannot be reached is tried a few times in an election timeout, so that its return is noticed before another election
-  // begins.
+  // The silence is longer than an election takes, and shorter than the time for which a leader
+  // serves a silent observer. A node that cannot be reached is tried a few times in an election
+  // timeout, so that its return is noticed before another election begins.
   return {.cluster_id = config.cluster_id,
           .self = config.self.node,
           .silence = 3 * raft.election_timeout,
@@ -42,7 +43,9 @@ TransportOptions transport_options(const NodeConfig& config) {
           .backoff = {.min = raft.heartbeat_interval / 2, .max = raft.election_timeout / 2}};
 }
 
-bool anything(const raft::Writes& writes) { return writes.sequence != 0 || writes.chunk || writes.discard_to || writes.commit; }
+bool anything(const raft::Writes& writes) {
+  return writes.sequence != 0 || writes.chunk || writes.discard_to || writes.commit;
+}
 
 }  // namespace
 
@@ -52,10 +55,12 @@ raft::Incarnation new_incarnation(Env& env) {
   return raft::Incarnation::of(high, random.next());
 }
 
-Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot) {
+Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& voters,
+                      const Slice& snapshot) {
   raft::Recovered first = voters.empty() ? raft::Recovered{} : raft::Recovered::bootstrap(voters);
   if (!snapshot.empty()) {
-    first.snapshot = {.last = first.entries.at(0).at, .voters = voters, .size_bytes = snapshot.size()};
+    first.snapshot = {
+        .last = first.entries.at(0).at, .voters = voters, .size_bytes = snapshot.size()};
     first.entries.clear();
   }
   return Store::format(env, store_options(config), first, snapshot);
@@ -63,10 +68,12 @@ Result<> Node::format(Env& env, const NodeConfig& config, const raft::VoterSet& 
 
 Result<std::unique_ptr<Node>> Node::open(Env& env, NodeConfig config, StateMachine& machine) {
   TRY(config.raft.validate());
-  if (!config.self.directory.known()) return Error(Errc::invalid_argument, "a node of the quorum needs a directory id");
+  if (!config.self.directory.known())
+    return Error(Errc::invalid_argument, "a node of the quorum needs a directory id");
   Store::Opened opened = TRY(Store::open(env, store_options(config)));
   config.raft.incarnation = new_incarnation(env);
-  std::unique_ptr<Node> node(new Node(env, with_bootstrap(std::move(config)), machine, std::move(opened)));
+  std::unique_ptr<Node> node(
+      new Node(env, with_bootstrap(std::move(config)), machine, std::move(opened)));
   node->carry_out(node->core_.start());
   return node;
 }
@@ -76,14 +83,18 @@ Node::Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened ope
       config_(std::move(config)),
       machine_(machine),
       store_(std::move(opened.store)),
-      core_(config_.raft, config_.self, std::move(opened.recovered), env.random.stream("quorum"), env.clock.now()),
+      core_(config_.raft, config_.self, std::move(opened.recovered), env.random.stream("quorum"),
+            env.clock.now()),
       authenticator_(env, config_.self.node.value(), config_.key, config_.dial),
-      transport_(env, transport_options(config_), authenticator_,
-                 {.deliver = [this](ClusterMessage message) { received(std::move(message)); },
-                  .locate = [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },
-                  .history = [this] { return core_.history(); },
-                  .met_other_cluster = [this](raft::NodeId node) { met_other_history(node, raft::Divergence::founding); },
-                  .link_lost = [this](raft::NodeId node) { link_lost(node); }}),
+      transport_(
+          env, transport_options(config_), authenticator_,
+          {.deliver = [this](ClusterMessage message) { received(std::move(message)); },
+           .locate =
+               [this](raft::NodeId node) { return endpoint_of(node, transport_.missed(node)); },
+           .history = [this] { return core_.history(); },
+           .met_other_cluster =
+               [this](raft::NodeId node) { met_other_history(node, raft::Divergence::founding); },
+           .link_lost = [this](raft::NodeId node) { link_lost(node); }}),
       tasks_(env.tasks) {
   store_->on_durable([this](std::uint64_t sequence) {
     persisted_ = sequence;
@@ -133,9 +144,11 @@ void Node::received(ClusterMessage received) {
   if (!admits(received)) return;
   if (const auto* forward = std::get_if<raft::Forward>(&received.message.body))
     return take_forward(received.message.from, *forward);
-  if (const Result<> screened = screen(received.message); !screened) return refuse(screened.error());
+  if (const Result<> screened = screen(received.message); !screened)
+    return refuse(screened.error());
   if (const std::optional<raft::ReplicaKey> leader = leader_named_in(received.message)) {
-    if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint)) hint_ = Hint{*leader, *endpoint};
+    if (const Result<Endpoint> endpoint = parse_endpoint(received.leader_endpoint))
+      hint_ = Hint{*leader, *endpoint};
   }
   step(raft::Received{std::move(received.message)});
 }
@@ -154,7 +167,8 @@ std::optional<raft::ProposalOutcome> Node::step(raft::Input input) {
 std::optional<raft::ProposalOutcome> Node::carry_out(raft::Effects effects) {
   if (const std::optional<std::string> broken = core_.check_invariants()) {
     env_.trace.emit(invariant_broken, {{"what", *broken}});
-    ENSURE(any_bug_armed());  // Only a known bug may break the core. The node then stops, but the process continues.
+    // Only a known bug may break the core. The node then stops, but the process continues.
+    ENSURE(any_bug_armed());
     fail(Error(Errc::internal, *broken));
     return std::nullopt;
   }
@@ -189,7 +203,8 @@ void Node::notice_view() {
   const View now = view();
   if (now == view_) return;
   view_ = now;
-  emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1, core_.leads()});
+  emit_event(env_.trace, LeaderChanged{now.term.value(), now.leader ? now.leader->node.value() : -1,
+                                       core_.leads()});
   if (core_.leads()) ask_for_histories();
 }
 
@@ -201,8 +216,10 @@ void Node::fail(const Error& error) {
     env_.trace.emit(node_failed, {{"error", text}});
   }
   transport_.close();
-  for (const auto& [index, waiter] : std::exchange(waiters_, {})) waiter->finish(Error(Errc::cancelled, "the node has ended"));
-  for (const auto& [id, waiter] : reads_) waiter->finish(Error(Errc::cancelled, "the node has ended"));
+  for (const auto& [index, waiter] : std::exchange(waiters_, {}))
+    waiter->finish(Error(Errc::cancelled, "the node has ended"));
+  for (const auto& [id, waiter] : reads_)
+    waiter->finish(Error(Errc::cancelled, "the node has ended"));
   ticker_.notify_all();
   to_do_.notify_all();
   durable_.notify_all();
@@ -210,21 +227,30 @@ void Node::fail(const Error& error) {
 
 raft::ProposalOutcome Node::propose_input(raft::Input input) {
   return step(std::move(input))
-      .value_or(raft::ProposalOutcome{.rejection = raft::Rejection::not_leader, .first = {}, .last = {}});
+      .value_or(
+          raft::ProposalOutcome{.rejection = raft::Rejection::not_leader, .first = {}, .last = {}});
 }
 
-raft::ProposalOutcome Node::propose(std::vector<Slice> commands) { return propose_input(raft::Propose{std::move(commands)}); }
+raft::ProposalOutcome Node::propose(std::vector<Slice> commands) {
+  return propose_input(raft::Propose{std::move(commands)});
+}
 
-raft::ProposalOutcome Node::add_voter(raft::Voter voter) { return propose_input(raft::AddVoter{std::move(voter)}); }
+raft::ProposalOutcome Node::add_voter(raft::Voter voter) {
+  return propose_input(raft::AddVoter{std::move(voter)});
+}
 
-raft::ProposalOutcome Node::remove_voter(const raft::ReplicaKey& voter) { return propose_input(raft::RemoveVoter{voter}); }
+raft::ProposalOutcome Node::remove_voter(const raft::ReplicaKey& voter) {
+  return propose_input(raft::RemoveVoter{voter});
+}
 
-raft::ProposalOutcome Node::transfer_leadership(std::optional<raft::ReplicaKey> target, std::set<raft::NodeId> leaving) {
+raft::ProposalOutcome Node::transfer_leadership(std::optional<raft::ReplicaKey> target,
+                                                std::set<raft::NodeId> leaving) {
   return propose_input(raft::TransferLeadership{target, std::move(leaving)});
 }
 
 Result<> Node::wait_applied(const raft::Position& position, Time deadline) {
-  if (position.index <= applied_.index || position.term < applied_.term) return known_outcome(position);
+  if (position.index <= applied_.index || position.term < applied_.term)
+    return known_outcome(position);
   if (ended_) return Error(Errc::cancelled, "the node has ended");
   AppliedWaiter waiter(*this, position);
   TRY(waiter.done.wait(deadline));
@@ -243,7 +269,8 @@ void Node::finish_reads(const std::vector<raft::ReadOutcome>& reads) {
   for (const raft::ReadOutcome& read : reads) {
     const auto waiter = reads_.find(read.id);
     if (waiter == reads_.end()) continue;  // The caller has stopped waiting.
-    waiter->second->finish(read.index ? Result<raft::Index>(*read.index) : Error(Errc::unsupported, "this node does not lead"));
+    waiter->second->finish(read.index ? Result<raft::Index>(*read.index)
+                                      : Error(Errc::unsupported, "this node does not lead"));
   }
 }
 
@@ -260,7 +287,8 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
   if (hinted && !log_knows) add(hint_->endpoint);
   if (voter != nullptr) add(parse_endpoint(voter->endpoint));
   if (hinted) add(hint_->endpoint);
-  if (const auto configured = config_.bootstrap.find(node); configured != config_.bootstrap.end()) add(configured->second);
+  if (const auto configured = config_.bootstrap.find(node); configured != config_.bootstrap.end())
+    add(configured->second);
   if (known.empty()) return std::nullopt;
   // For a voter that has moved, the log still has the old address, and other nodes pass that on.
   return known[missed % known.size()];

@@ -1,13 +1,16 @@
-// Node: drives a raft::Core with the node's clock, disk and network, and applies what is committed to a state machine.
+// Node: drives a raft::Core with the node's clock, disk and network, and applies what is committed
+// to a state machine.
 //
-// Steps are short and never suspend, so that every input makes the core step at once: a message that a reader has received, the
-// store's report that writes are durable, a caller's proposal, a deadline that run() has waited for. The effects are carried out
-// before the call returns: the store takes over the writes and the transport the messages, both without waiting. A fiber of its
+// Steps are short and never suspend, so that every input makes the core step at once: a message
+// that a reader has received, the store's report that writes are durable, a caller's proposal, a
+// deadline that run() has waited for. The effects are carried out before the call returns: the
+// store takes over the writes and the transport the messages, both without waiting. A fiber of its
 // own applies committed entries in order, since it may first have to read a snapshot from the disk.
 //
-// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots), screening.cc (messages that are
-// refused), histories.cc (nodes of another history), departure.cc (processes that have ended), forwarding.cc, transport.h. The
-// core's side of the contract: quorum/raft/core.h.
+// Files: node.cc (life, steps, callers' requests), apply.cc (committed entries, snapshots),
+// screening.cc (messages that are refused), histories.cc (nodes of another history), departure.cc
+// (processes that have ended), forwarding.cc, transport.h. The core's side of the contract:
+// quorum/raft/core.h.
 #pragma once
 
 #include <cstdint>
@@ -36,9 +39,11 @@ namespace faultline::quorum {
 struct NodeConfig {
   std::string cluster_id;
   raft::ReplicaKey self;
-  std::optional<ClusterKey> key;  // The node proves that it has this key on every stream that it opens.
+  /// The node proves that it has this key on every stream that it opens.
+  std::optional<ClusterKey> key;
   Dial dial;  // If this is set, it opens the node's streams instead of Network::connect.
-  std::string directory = "quorum";  // A subdirectory of the node's data directory that only the quorum uses.
+  /// A subdirectory of the node's data directory that only the quorum uses.
+  std::string directory = "quorum";
   raft::Config raft;  // raft.bootstrap is filled in from `bootstrap` below.
   /// The nodes to ask while the voters are not known.
   std::map<raft::NodeId, Endpoint> bootstrap;
@@ -46,11 +51,13 @@ struct NodeConfig {
   /// A new snapshot is taken when the bytes applied since the last snapshot reach both this number
   /// and a quarter of the last snapshot's size.
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
-  /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between two pieces.
+  /// Snapshots and copies of the log are written in pieces of this size. Other work goes on between
+  /// two pieces.
   std::size_t piece_bytes = std::size_t{256} << 10;
   /// Whether a leader proposes the commands that other nodes forward to it.
   bool accepts_forwards = false;
-  /// Whether refused connections show that a process has ended (departure.cc). If not, only timeouts do.
+  /// Whether refused connections show that a process has ended (departure.cc). If not, only
+  /// timeouts do.
   bool notices_departures = true;
 };
 
@@ -63,10 +70,12 @@ class Node {
   /// new cluster, and must be the same on each of them. It is empty for a node that joins a cluster
   /// as an observer. `snapshot` is the optional initial state of a new cluster. Suspends. Errors:
   /// as the disk.
-  static Result<> format(Env& env, const NodeConfig& config, const raft::VoterSet& voters, const Slice& snapshot = {});
+  static Result<> format(Env& env, const NodeConfig& config, const raft::VoterSet& voters,
+                         const Slice& snapshot = {});
 
-  /// Suspends. Errors: invalid_argument; not_found (not formatted); corrupt (durable data are missing: this directory id must
-  /// never be used again; empty the directory and format it with a new id); as the disk.
+  /// Suspends. Errors: invalid_argument; not_found (not formatted); corrupt (durable data are
+  /// missing: this directory id must never be used again; empty the directory and format it with a
+  /// new id); as the disk.
   static Result<std::unique_ptr<Node>> open(Env& env, NodeConfig config, StateMachine& machine);
 
   /// Requires: run() and every serve() have returned.
@@ -79,26 +88,32 @@ class Node {
   /// disk's; internal (the core's); corrupt (the state machine's); cancelled.
   Result<> run();
 
-  /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the stream or run() ends; the caller
-  /// then closes the stream. Requires: the peer is authenticated (authenticator()); the node outlives the call.
+  /// Takes part in an accepted stream whose first frame is_message_frame(). Suspends until the
+  /// stream or run() ends; the caller then closes the stream. Requires: the peer is authenticated
+  /// (authenticator()); the node outlives the call.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
 
   // --- proposals: none of them suspends ---
 
-  /// Appends commands, if this node leads. They are committed if they are applied with the same term: see wait_applied().
+  /// Appends commands, if this node leads. They are committed if they are applied with the same
+  /// term: see wait_applied().
   raft::ProposalOutcome propose(std::vector<Slice> commands);
   raft::ProposalOutcome add_voter(raft::Voter voter);
   raft::ProposalOutcome remove_voter(const raft::ReplicaKey& voter);
-  /// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`. It is done when core().leader()
-  /// changes.
-  raft::ProposalOutcome transfer_leadership(std::optional<raft::ReplicaKey> target, std::set<raft::NodeId> leaving = {});
+  /// Hands leadership to `target`, or to the voter that has most of the log and is not `leaving`.
+  /// It is done when core().leader() changes.
+  raft::ProposalOutcome transfer_leadership(std::optional<raft::ReplicaKey> target,
+                                            std::set<raft::NodeId> leaving = {});
 
   // --- forwarding: nothing suspends, and any message may be lost ---
 
-  /// Has the leader propose a command, whichever node that is. proposer.h repeats it until it is applied.
-  /// Returns: whether the command is in this node's own log now, and so need not be sent again in this term.
+  /// Has the leader propose a command, whichever node that is. proposer.h repeats it until it is
+  /// applied.
+  /// Returns: whether the command is in this node's own log now, and so need not be sent again in
+  /// this term.
   bool forward(const Slice& command);
-  /// Sends bytes that are not logged to the listener of another node. Requires: `to` is not this node.
+  /// Sends bytes that are not logged to the listener of another node. Requires: `to` is not this
+  /// node.
   void send_note(const raft::ReplicaKey& to, const Slice& note);
   /// From now on `listener` gets the notes of other nodes. It must not suspend.
   void on_note(std::function<void(const raft::ReplicaKey& from, const Slice& note)> listener) {
@@ -107,48 +122,56 @@ class Node {
 
   // --- waiting ---
 
-  /// Suspends until the entry that was proposed at this position is applied here. It is on the disks of a majority then.
-  /// Errors: closed: another entry has this index, and the proposed one will never be committed. In all other cases the outcome
-  /// is unknown: timed_out, cancelled (the caller was, or the node has ended), unsupported (a snapshot was applied that covers
-  /// the position).
+  /// Suspends until the entry that was proposed at this position is applied here. It is on the
+  /// disks of a majority then.
+  /// Errors: closed: another entry has this index, and the proposed one will never be committed. In
+  /// all other cases the outcome is unknown: timed_out, cancelled (the caller was, or the node has
+  /// ended), unsupported (a snapshot was applied that covers the position).
   Result<> wait_applied(const raft::Position& position, Time deadline);
   /// Returns the index up to which entries must be applied so that a read sees everything that was
   /// committed before this call. Suspends.
   /// Errors: unsupported (does not lead), timed_out, cancelled.
   Result<raft::Index> read_index(Time deadline);
 
-  /// From now on `listener` sees every step, before its effects leave this node. It must not suspend or change anything.
+  /// From now on `listener` sees every step, before its effects leave this node. It must not
+  /// suspend or change anything.
   void on_step(std::function<void(const raft::Core&, const raft::Effects&)> listener) {
     step_listeners_.push_back(std::move(listener));
   }
 
-  /// From now on `listener` gets the reason for each message that is refused and each entry that is ignored: a node is faulty.
-  void on_rejection(std::function<void(const Error&)> listener) { rejection_listener_ = std::move(listener); }
+  /// From now on `listener` gets the reason for each message that is refused and each entry that is
+  /// ignored: a node is faulty.
+  void on_rejection(std::function<void(const Error&)> listener) {
+    rejection_listener_ = std::move(listener);
+  }
 
   // --- other nodes ---
 
   /// Returns the authenticator for all connections between this process and other nodes.
   Authenticator& authenticator() { return authenticator_; }
   /// From now on `listener` is told when the last stream to a node has ended. It must not suspend.
-  void on_link_lost(std::function<void(raft::NodeId)> listener) { link_listener_ = std::move(listener); }
-  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its addresses, refuses
-  /// connections. False says nothing: its machine may have lost power. Suspends, for some 20 ms if the process has ended.
+  void on_link_lost(std::function<void(raft::NodeId)> listener) {
+    link_listener_ = std::move(listener);
+  }
+  /// Whether the process of `node` has ended: there is no stream to it, and `listener`, one of its
+  /// addresses, refuses connections. False says nothing: its machine may have lost power. Suspends,
+  /// for some 20 ms if the process has ended.
   bool has_departed(raft::NodeId node, const Endpoint& listener);
 
   // --- other histories (quorum/raft/history.h) ---
 
   /// The nodes that have lately shown another history. This node drops their messages.
   std::vector<std::int32_t> nodes_of_other_histories() const;
-  /// Whether the majority has another history. Then this node takes no more part until its process ends, and its server must
-  /// serve no client and change no data.
+  /// Whether the majority has another history. Then this node takes no more part until its process
+  /// ends, and its server must serve no client and change no data.
   bool is_left_out() const { return left_out_.is_set(); }
   /// Suspends until is_left_out(). Errors: cancelled.
   Result<> wait_until_left_out() { return left_out_.wait(); }
   /// Returns why nodes of another history keep this node from working, or an empty string if they
   /// do not.
   std::string history_conflict() const;
-  /// This node's history for connections outside the quorum, as bytes for decode_message(). They are the same bytes in memory
-  /// until the commit index moves.
+  /// This node's history for connections outside the quorum, as bytes for decode_message(). They
+  /// are the same bytes in memory until the commit index moves.
   const Slice& introduction();
   /// Whether the sender of this message has this node's history. If not, that is reported.
   bool shares_history(const ClusterMessage& message);
@@ -181,7 +204,8 @@ class Node {
 
   Node(Env& env, NodeConfig config, StateMachine& machine, Store::Opened opened);
 
-  /// The leader's address, as another node has named it. This node may have been away while the voters changed.
+  /// The leader's address, as another node has named it. This node may have been away while the
+  /// voters changed.
   struct Hint {
     raft::ReplicaKey leader;
     Endpoint endpoint;
@@ -256,15 +280,16 @@ class Node {
   std::optional<PendingReset> reset_;
   std::deque<raft::Entry> to_apply_;
   raft::Position applied_;
-  View told_;  // The view at the last call of stepped().
+  View told_;                        // The view at the last call of stepped().
   std::uint64_t applied_bytes_ = 0;  // The number of bytes applied since the last snapshot.
   bool taking_snapshot_ = false;
   bool is_in_entry_ = false;  // Whether the entry after `applied_` is partly applied.
-  Condition to_do_;  // Wakes the fiber that applies entries.
-  Condition durable_;  // This condition is notified when more of the log is durable.
+  Condition to_do_;           // Wakes the fiber that applies entries.
+  Condition durable_;         // This condition is notified when more of the log is durable.
   std::deque<raft::ChunkToSend> chunks_;
   bool sending_chunks_ = false;
-  std::map<raft::Position, Slice> sent_snapshots_;  // The checked bytes of the snapshots that are being sent.
+  /// The checked bytes of the snapshots that are being sent.
+  std::map<raft::Position, Slice> sent_snapshots_;
 
   // Waiting callers.
   std::multimap<raft::Index, AppliedWaiter*> waiters_;

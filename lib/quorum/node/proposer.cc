@@ -8,7 +8,8 @@ namespace faultline::quorum {
 namespace {
 
 constexpr std::size_t batches_under_way_max = 2;
-constexpr std::size_t batch_bytes_max = 256 << 10;  // A batch holds at least one command, even if that command exceeds this limit.
+// A batch holds at least one command, even if that command exceeds this limit.
+constexpr std::size_t batch_bytes_max = 256 << 10;
 constexpr int timeout_doublings_max = 3;
 
 template <class Commands>
@@ -33,7 +34,8 @@ Result<Batch> decode_batch(const Slice& entry) {
   if (!reader.integer(batch.origin) || !reader.integer(batch.number)) return reader.error();
   while (reader.remaining() > 0) {
     std::uint32_t length = 0;
-    if (!reader.integer(length) || !reader.slice(length, batch.commands.emplace_back())) return reader.error();
+    if (!reader.integer(length) || !reader.slice(length, batch.commands.emplace_back()))
+      return reader.error();
     if (length == 0) return Error(Errc::malformed, "an empty command");
   }
   return batch;
@@ -41,7 +43,8 @@ Result<Batch> decode_batch(const Slice& entry) {
 
 Slice batch_of(std::span<const Slice> commands) { return encode_batch(0, 0, commands); }
 
-Proposer::Proposer(Env& env, Node& node) : clock_(env.clock), node_(node), origin_(env.random.stream("proposer").next() | 1) {}
+Proposer::Proposer(Env& env, Node& node)
+    : clock_(env.clock), node_(node), origin_(env.random.stream("proposer").next() | 1) {}
 
 void Proposer::submit(const Slice& command) {
   waiting_.push_back(command);
@@ -60,9 +63,11 @@ Result<> Proposer::run() {
       send_again_at_ = no_deadline;
     } else if (send_again_at_ == no_deadline) {
       const Duration first_timeout = node_.config().raft.election_timeout / 2;
-      send_again_at_ = after(clock_.now(), first_timeout * (1 << std::min(attempts_, timeout_doublings_max)));
+      send_again_at_ =
+          after(clock_.now(), first_timeout * (1 << std::min(attempts_, timeout_doublings_max)));
     }
-    if (Result<> woken = changed_.wait(send_again_at_); !woken && woken.error() == Errc::cancelled) return woken;
+    if (Result<> woken = changed_.wait(send_again_at_); !woken && woken.error() == Errc::cancelled)
+      return woken;
   }
 }
 
@@ -81,9 +86,12 @@ void Proposer::send_again() {
 void Proposer::send_new() {
   while (!waiting_.empty() && under_way_.size() < batches_under_way_max) {
     auto end = waiting_.begin();
-    for (std::size_t bytes = 0; end != waiting_.end() && bytes < batch_bytes_max; ++end) bytes += end->size();
+    for (std::size_t bytes = 0; end != waiting_.end() && bytes < batch_bytes_max; ++end)
+      bytes += end->size();
     ++last_number_;
-    Sent sent{.number = last_number_, .batch = encode_batch(origin_, last_number_, std::ranges::subrange(waiting_.begin(), end))};
+    Sent sent{
+        .number = last_number_,
+        .batch = encode_batch(origin_, last_number_, std::ranges::subrange(waiting_.begin(), end))};
     waiting_.erase(waiting_.begin(), end);
     sent.is_in_own_log = node_.forward(sent.batch);
     under_way_.push_back(std::move(sent));
@@ -91,7 +99,8 @@ void Proposer::send_new() {
 }
 
 void Proposer::applied(const Batch& batch) {
-  if (batch.origin != origin_ || under_way_.empty() || batch.number < under_way_.front().number) return;
+  if (batch.origin != origin_ || under_way_.empty() || batch.number < under_way_.front().number)
+    return;
   if (batch.number == under_way_.front().number) {
     under_way_.pop_front();
     attempts_ = 0;

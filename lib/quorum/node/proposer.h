@@ -1,9 +1,11 @@
-// Proposer: brings the commands of any node into the log, in batches and in the order in which they were submitted.
+// Proposer: brings the commands of any node into the log, in batches and in the order in which they
+// were submitted.
 //
 //   batch = origin:uint64 number:int64 (length:int32 command)*
 //
-// Two batches are under way at a time, and commands gather meanwhile. So a single command leaves at once, and many commands share
-// an entry, its messages and its syncs. A batch is forwarded to the leader again and again until it is applied here.
+// Two batches are under way at a time, and commands gather meanwhile. So a single command leaves at
+// once, and many commands share an entry, its messages and its syncs. A batch is forwarded to the
+// leader again and again until it is applied here.
 //
 // The log may therefore hold a batch twice, or ahead of an earlier batch. But the batches always
 // appear in the right order eventually. The state machine has to use sequence numbers to recognise
@@ -21,7 +23,8 @@
 namespace faultline::quorum {
 
 struct Batch {
-  std::uint64_t origin = 0;  // The process that made the batch, or 0 if no process is waiting for the batch.
+  /// The process that made the batch, or 0 if no process is waiting for the batch.
+  std::uint64_t origin = 0;
   std::int64_t number = 0;
   std::vector<Slice> commands;
 };
@@ -70,7 +73,8 @@ class Proposer {
   std::deque<Slice> waiting_;
   std::deque<Sent> under_way_;
   std::int64_t last_number_ = 0;
-  std::optional<raft::Term> sent_in_;  // The term of the leader that got all batches in `under_way_`.
+  /// The term of the leader that got all batches in `under_way_`.
+  std::optional<raft::Term> sent_in_;
   Time send_again_at_ = no_deadline;
   int attempts_ = 0;  // The number of attempts since a batch was last applied.
   Condition changed_;

@@ -10,10 +10,11 @@ Result<Recovery> Recovery::open(Env& env, const raft::ReplicaKey& self) {
   Store::Opened opened = TRY(Store::open(env, {.self = self}));
   raft::Config config;
   config.incarnation = new_incarnation(env);
-  auto core =
-      std::make_unique<raft::Core>(config, self, std::move(opened.recovered), env.random.stream("recovery"), env.clock.now());
+  auto core = std::make_unique<raft::Core>(config, self, std::move(opened.recovered),
+                                           env.random.stream("recovery"), env.clock.now());
   if (core->log().last().index == raft::Index())
-    return Error(Errc::invalid_argument, "this server has never joined a quorum, and has nothing to recover");
+    return Error(Errc::invalid_argument,
+                 "this server has never joined a quorum, and has nothing to recover");
   return Recovery(std::move(opened.store), std::move(core));
 }
 

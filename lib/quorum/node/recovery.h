@@ -1,6 +1,6 @@
-// Recovery of a quorum whose majority is lost for good: a stopped survivor becomes the only voter, as with etcd's
-// --force-new-cluster. That begins a new history. A node whose committed entries are all in the survivor's log can join it, and
-// any other node is left out (quorum/raft/history.h).
+// Recovery of a quorum whose majority is lost for good: a stopped survivor becomes the only voter,
+// as with etcd's --force-new-cluster. That begins a new history. A node whose committed entries are
+// all in the survivor's log can join it, and any other node is left out (quorum/raft/history.h).
 #pragma once
 
 #include <memory>
@@ -14,8 +14,10 @@ namespace faultline::quorum {
 
 class Recovery {
  public:
-  /// Reads the node's directory `quorum`. Suspends. Requires: the caller holds the lock of the data directory.
-  /// Errors: invalid_argument (the log is empty); corrupt (it is damaged; nothing is set aside); as Store::open.
+  /// Reads the node's directory `quorum`. Suspends. Requires: the caller holds the lock of the data
+  /// directory.
+  /// Errors: invalid_argument (the log is empty); corrupt (it is damaged; nothing is set aside); as
+  /// Store::open.
   static Result<Recovery> open(Env& env, const raft::ReplicaKey& self);
 
   /// The log and the voters that the survivor has.
@@ -25,7 +27,8 @@ class Recovery {
   Result<> force();
 
  private:
-  Recovery(std::unique_ptr<Store> store, std::unique_ptr<raft::Core> core) : store_(std::move(store)), core_(std::move(core)) {}
+  Recovery(std::unique_ptr<Store> store, std::unique_ptr<raft::Core> core)
+      : store_(std::move(store)), core_(std::move(core)) {}
 
   std::unique_ptr<Store> store_;
   std::unique_ptr<raft::Core> core_;

@@ -24,7 +24,8 @@ std::optional<raft::NodeId> live_leader(const raft::Core& core, Time now) {
   if (core.leads()) return core.self().node;
   const auto* follower = std::get_if<raft::Follower>(&core.role());
   if (follower == nullptr || !follower->leader) return std::nullopt;
-  if (now >= after(follower->heard, silence_timeouts * core.config().election_timeout)) return std::nullopt;
+  if (now >= after(follower->heard, silence_timeouts * core.config().election_timeout))
+    return std::nullopt;
   return follower->leader->node;
 }
 
@@ -62,13 +63,16 @@ void Reporter::follow_leader(const raft::Core& core, Time now) {
 }
 
 void Reporter::check_majority(const raft::Core& core, Time now) {
-  if (leader_ || is_lost_ || now < after(since_, lost_timeouts * core.config().election_timeout)) return;
+  if (leader_ || is_lost_ || now < after(since_, lost_timeouts * core.config().election_timeout))
+    return;
   is_lost_ = true;
   std::string voters;
-  for (const raft::Voter& voter : core.voters()) voters += (voters.empty() ? "" : ",") + std::to_string(voter.key.node.value());
-  env_.trace.emit(quorum_lost, {{"no_leader_for_ms", (now - since_) / 1ms},
-                                {"voters", voters.empty() ? "unknown" : voters},
-                                {"remedy", "a majority of the voters must run, and this node must reach them"}});
+  for (const raft::Voter& voter : core.voters())
+    voters += (voters.empty() ? "" : ",") + std::to_string(voter.key.node.value());
+  env_.trace.emit(quorum_lost,
+                  {{"no_leader_for_ms", (now - since_) / 1ms},
+                   {"voters", voters.empty() ? "unknown" : voters},
+                   {"remedy", "a majority of the voters must run, and this node must reach them"}});
 }
 
 void Reporter::check_peers(const raft::Core& core, Time now) {
@@ -76,14 +80,18 @@ void Reporter::check_peers(const raft::Core& core, Time now) {
   if (leader == nullptr) return;
   // A node that has lost its disk comes back under a new key, while its old key is still a voter.
   std::map<raft::NodeId, Time> heard;
-  for (const auto& [key, peer] : leader->peers) heard[key.node] = std::max({heard[key.node], peer.heard, since_});
+  for (const auto& [key, peer] : leader->peers)
+    heard[key.node] = std::max({heard[key.node], peer.heard, since_});
   for (const auto& [node, last] : heard) {
     const auto known = unreachable_.find(node);
     if (known != unreachable_.end() && last > known->second) {
-      env_.trace.emit(node_returned, {{"node", node.value()}, {"after_ms", (last - known->second) / 1ms}});
+      env_.trace.emit(node_returned,
+                      {{"node", node.value()}, {"after_ms", (last - known->second) / 1ms}});
       unreachable_.erase(known);
-    } else if (known == unreachable_.end() && now >= after(last, silence_timeouts * core.config().election_timeout)) {
-      env_.trace.emit(node_unreachable, {{"node", node.value()}, {"silent_ms", (now - last) / 1ms}});
+    } else if (known == unreachable_.end() &&
+               now >= after(last, silence_timeouts * core.config().election_timeout)) {
+      env_.trace.emit(node_unreachable,
+                      {{"node", node.value()}, {"silent_ms", (now - last) / 1ms}});
       unreachable_.emplace(node, last);
     }
   }

@@ -1,8 +1,12 @@
-// Reporter: tells an operator what this node sees of its quorum, for a broker and for a ZooKeeper server alike.
+// Reporter: tells an operator what this node sees of its quorum, for a broker and for a ZooKeeper
+// server alike.
 //
-//   quorum.leader_elected, quorum.leader_lost        this node has a new leader, or has none any more
-//   quorum.lost, quorum.regained                     no leader for four election timeouts: a majority is out of reach
-//   quorum.node_unreachable, quorum.node_returned    only in the log of the leader, which alone talks to all nodes
+//   quorum.leader_elected, quorum.leader_lost        this node has a new leader, or has none any
+//                                                    more
+//   quorum.lost, quorum.regained                     no leader for four election timeouts: a
+//                                                    majority is out of reach
+//   quorum.node_unreachable, quorum.node_returned    only in the log of the leader, which alone
+//                                                    talks to all nodes
 //
 // The reporter also measures commit latency. It only reads the node's state, and a node works
 // without a reporter.
@@ -17,14 +21,15 @@
 
 namespace faultline::quorum {
 
-/// Sums over the entries that were timed, from their append on this leader to their commit. One entry is timed at a time.
+/// Sums over the entries that were timed, from their append on this leader to their commit. One
+/// entry is timed at a time.
 struct CommitTimes {
   std::int64_t count = 0;
   Duration total{};
 };
 
-/// The leader, if `core` is that leader or has heard from it within two election timeouts. An observer stands for no election,
-/// so Core::leader() goes on naming a leader that has gone.
+/// The leader, if `core` is that leader or has heard from it within two election timeouts. An
+/// observer stands for no election, so Core::leader() goes on naming a leader that has gone.
 std::optional<raft::NodeId> live_leader(const raft::Core& core, Time now);
 
 class Reporter {
@@ -50,10 +55,11 @@ class Reporter {
 
   Env& env_;
   std::optional<raft::NodeId> leader_;  // The leader that was last reported.
-  raft::Term term_;  // The term of `leader_`.
-  Time since_{};  // The time when `leader_` last changed.
+  raft::Term term_;                     // The term of `leader_`.
+  Time since_{};                        // The time when `leader_` last changed.
   bool is_lost_ = false;
-  std::map<raft::NodeId, Time> unreachable_;  // The time of the last message from each unreachable node.
+  /// The time of the last message from each unreachable node.
+  std::map<raft::NodeId, Time> unreachable_;
   raft::Index last_seen_;  // The end of the log after this node's last step as a leader.
   std::optional<TimedEntry> timed_;
   CommitTimes commit_times_;

@@ -1,7 +1,9 @@
-// Screening: a peer's message reaches the core, and so the disk, only if a correct node could have sent it.
+// Screening: a peer's message reaches the core, and so the disk, only if a correct node could have
+// sent it.
 //
-// quorum/wire checks each message by itself, quorum/raft/plausibility.h checks it against this node's log, and the state machine
-// checks commands and snapshots. A committed command that cannot be read would end every node, at every start.
+// quorum/wire checks each message by itself, quorum/raft/plausibility.h checks it against this
+// node's log, and the state machine checks commands and snapshots. A committed command that cannot
+// be read would end every node, at every start.
 #include <variant>
 
 #include "quorum/node/node.h"
@@ -16,10 +18,12 @@ constexpr TracePoint refused{"quorum.refused", TraceLevel::error};
 
 Result<> Node::screen(const raft::Message& message) const {
   TRY(raft::check_plausible(core_, message));
-  if (const auto* chunk = std::get_if<raft::SnapshotChunk>(&message.body)) return screen_chunk(*chunk);
+  if (const auto* chunk = std::get_if<raft::SnapshotChunk>(&message.body))
+    return screen_chunk(*chunk);
   if (const auto* append = std::get_if<raft::AppendRequest>(&message.body)) {
     for (const raft::Entry& entry : append->entries) {
-      if (const auto* command = std::get_if<raft::Command>(&entry.body)) TRY(machine_.check_command(command->data));
+      if (const auto* command = std::get_if<raft::Command>(&entry.body))
+        TRY(machine_.check_command(command->data));
     }
   }
   return {};
@@ -32,7 +36,8 @@ Result<> Node::screen_chunk(const raft::SnapshotChunk& chunk) const {
   std::vector<Slice> pieces;
   if (chunk.offset > 0) {
     const std::optional<raft::Incoming>& begun = core_.incoming();
-    const bool continues = begun && begun->snapshot == chunk.snapshot && begun->received_bytes == chunk.offset;
+    const bool continues =
+        begun && begun->snapshot == chunk.snapshot && begun->received_bytes == chunk.offset;
     if (!continues) return {};  // The core will drop this chunk.
     pieces = incoming_;
   }

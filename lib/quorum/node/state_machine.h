@@ -16,7 +16,8 @@ using SnapshotPieces = std::function<Slice(std::size_t bytes)>;
 
 /// For a state that is small enough to be encoded at once.
 inline SnapshotPieces in_one_piece(Slice snapshot) {
-  return [snapshot = std::move(snapshot)](std::size_t) mutable { return std::exchange(snapshot, {}); };
+  return
+      [snapshot = std::move(snapshot)](std::size_t) mutable { return std::exchange(snapshot, {}); };
 }
 
 /// These functions must not call the node's run() or step(). They must not suspend, except as
@@ -31,13 +32,15 @@ class StateMachine {
   virtual Result<> check_command(const Slice& command) const = 0;
   virtual Result<> check_snapshot(const Slice& snapshot) const = 0;
 
-  /// Replaces the whole state by a snapshot() that was taken after `last`. Errors: corrupt, after which the node fails.
+  /// Replaces the whole state by a snapshot() that was taken after `last`. Errors: corrupt, after
+  /// which the node fails.
   virtual Result<> reset(const raft::Position& last, const Slice& snapshot) = 0;
   /// Applies the next committed entry. Errors: invalid_argument (the entry does not fit the state,
   /// every node skips the same part of it, and the node continues); any other, after which the node
   /// fails.
   virtual Result<> apply(const raft::Entry& entry) = 0;
-  /// Whether apply() may yield. The node then calls neither reset() nor snapshot() before apply() has returned.
+  /// Whether apply() may yield. The node then calls neither reset() nor snapshot() before apply()
+  /// has returned.
   virtual bool yields_in_apply() const { return false; }
   /// Returns the whole state as of the last apply() or reset(). Entries that are applied while the
   /// node reads the pieces must not appear in the pieces. The node reads no piece after the next

@@ -15,7 +15,8 @@ struct LeaderChanged {
   bool leads = false;
 
   static constexpr TracePoint point{"quorum.leader_changed", TraceLevel::info};
-  static constexpr std::tuple fields{EventField("term", &LeaderChanged::term), EventField("leader", &LeaderChanged::leader),
+  static constexpr std::tuple fields{EventField("term", &LeaderChanged::term),
+                                     EventField("leader", &LeaderChanged::leader),
                                      EventField("leads", &LeaderChanged::leads)};
 };
 

@@ -35,7 +35,7 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message) {
 struct Transport::Link {
   Stream& stream;
   Peer& peer;
-  Time heard;  // The time when the last message arrived or the link was opened.
+  Time heard;              // The time when the last message arrived or the link was opened.
   bool responded = false;  // Whether any message has arrived.
   bool over = false;
   Condition news{};
@@ -48,7 +48,8 @@ struct Transport::Link {
 /// dropped.
 class Transport::Attached {
  public:
-  Attached(Transport& transport, Link*& position, Link& link) : transport_(transport), position_(position), link_(link) {
+  Attached(Transport& transport, Link*& position, Link& link)
+      : transport_(transport), position_(position), link_(link) {
     if (position_ != nullptr) position_->stream.reset();
     position_ = &link;
   }
@@ -65,7 +66,8 @@ class Transport::Attached {
   Link& link_;
 };
 
-Transport::Transport(Env& env, TransportOptions options, Authenticator& authenticator, TransportCallbacks owner)
+Transport::Transport(Env& env, TransportOptions options, Authenticator& authenticator,
+                     TransportCallbacks owner)
     : env_(env),
       options_(std::move(options)),
       authenticator_(authenticator),
@@ -95,20 +97,23 @@ void Transport::send(raft::Message message) {
     const std::optional<Endpoint> endpoint = owner_.locate(peer.node);
     if (!endpoint) return;
     peer.opening = true;
-    opening_.spawn("quorum link", [this, &peer, endpoint = *endpoint] { open_stream(peer, endpoint); });
+    opening_.spawn("quorum link",
+                   [this, &peer, endpoint = *endpoint] { open_stream(peer, endpoint); });
   }
   if (peer.queue.size() >= queued_max) {
     env_.trace.emit(message_dropped, {{"node", peer.node.value()}, {"queued", peer.queue.size()}});
     return;
   }
-  peer.queue.push_back({.cluster_id = options_.cluster_id, .message = std::move(message), .history = owner_.history()});
+  peer.queue.push_back({.cluster_id = options_.cluster_id,
+                        .message = std::move(message),
+                        .history = owner_.history()});
   if (link != nullptr) link->news.notify_one();
 }
 
 void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
   bool responded = false;
-  const Result<std::unique_ptr<Stream>> stream =
-      authenticator_.connect(peer.node.value(), endpoint, after(env_.clock.now(), options_.connect_timeout));
+  const Result<std::unique_ptr<Stream>> stream = authenticator_.connect(
+      peer.node.value(), endpoint, after(env_.clock.now(), options_.connect_timeout));
   if (stream) {
     FrameReader frames(**stream, frame_bytes_max);
     Link link{.stream = **stream, .peer = peer, .heard = env_.clock.now()};
@@ -136,7 +141,8 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
 
   if (closed_) return;
   if (!is_from(*first, first->message.from.node)) {
-    if (first->cluster_id != options_.cluster_id) introduce_to_other_cluster(stream, first->message);
+    if (first->cluster_id != options_.cluster_id)
+      introduce_to_other_cluster(stream, first->message);
     return;
   }
 
@@ -208,11 +214,13 @@ bool Transport::take(Link& link, const Slice& frame) {
 bool Transport::is_from(const ClusterMessage& received, raft::NodeId node) {
   const raft::Message& message = received.message;
   if (received.cluster_id != options_.cluster_id) {
-    env_.trace.emit(wrong_cluster, {{"node", message.from.node.value()}, {"cluster", received.cluster_id}});
+    env_.trace.emit(wrong_cluster,
+                    {{"node", message.from.node.value()}, {"cluster", received.cluster_id}});
     return false;
   }
   if (message.from.node != node || message.to.node != options_.self) {
-    env_.trace.emit(wrong_node, {{"from", message.from.node.value()}, {"to", message.to.node.value()}});
+    env_.trace.emit(wrong_node,
+                    {{"from", message.from.node.value()}, {"to", message.to.node.value()}});
     return false;
   }
   return true;
@@ -242,9 +250,11 @@ Result<> Transport::write_queued(Link& link) {
   std::vector<Slice> pieces;
   for (ClusterMessage& queued : std::exchange(link.peer.queue, {})) {
     if (const std::optional<raft::ReplicaKey> leader = leader_named_in(queued.message)) {
-      if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node)) queued.leader_endpoint = to_string(*endpoint);
+      if (const std::optional<Endpoint> endpoint = owner_.locate(leader->node))
+        queued.leader_endpoint = to_string(*endpoint);
     }
-    for (Slice& piece : message_frame(queued, link.sent_lineage.get())) pieces.push_back(std::move(piece));
+    for (Slice& piece : message_frame(queued, link.sent_lineage.get()))
+      pieces.push_back(std::move(piece));
     link.sent_lineage = queued.history->lineage;
   }
   PendingWrite rest(pieces);
@@ -254,7 +264,9 @@ Result<> Transport::write_queued(Link& link) {
   }
 }
 
-bool Transport::silent(const Link& link) const { return env_.clock.now() >= after(link.heard, options_.silence); }
+bool Transport::silent(const Link& link) const {
+  return env_.clock.now() >= after(link.heard, options_.silence);
+}
 
 /// Messages that were queued for a closed link are sent over another link, or are dropped.
 void Transport::detached(Peer& peer) {

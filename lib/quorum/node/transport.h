@@ -1,11 +1,13 @@
 // Transport: carries the quorum's messages between nodes, and may lose any of them.
 //
-// A message goes over any stream to its node, whichever side has opened it. If there is none and an address is known, the
-// transport opens one. It does so only when there is a message, and drops messages that it cannot send soon, since the core
-// repeats everything that matters. If two nodes open streams to each other at once, they keep the one of the lower node id.
+// A message goes over any stream to its node, whichever side has opened it. If there is none and an
+// address is known, the transport opens one. It does so only when there is a message, and drops
+// messages that it cannot send soon, since the core repeats everything that matters. If two nodes
+// open streams to each other at once, they keep the one of the lower node id.
 //
-// A stream on which nothing has come for `silence` is closed: the peer may have lost it, and TCP would report that only after
-// minutes. A leader and the nodes that it serves always exchange messages. Other nodes open a new stream for their next message.
+// A stream on which nothing has come for `silence` is closed: the peer may have lost it, and TCP
+// would report that only after minutes. A leader and the nodes that it serves always exchange
+// messages. Other nodes open a new stream for their next message.
 #pragma once
 
 #include <cstdint>
@@ -32,30 +34,36 @@ std::optional<raft::ReplicaKey> leader_named_in(const raft::Message& message);
 struct TransportOptions {
   std::string cluster_id;
   raft::NodeId self;
-  Duration silence{3s};  // A stream is closed after this long without incoming data.
+  Duration silence{3s};          // A stream is closed after this long without incoming data.
   Duration connect_timeout{1s};  // The time limit for opening a stream.
   BackoffConfig backoff{};
 };
 
 /// The callbacks from the transport to its owner. None of them may suspend.
 struct TransportCallbacks {
-  std::function<void(ClusterMessage)> deliver;  // Receives each message that is addressed to this node and cluster.
-  std::function<std::optional<Endpoint>(raft::NodeId)> locate;  // Returns a node's address, if the address is known.
-  std::function<raft::History()> history;  // Returns this node's history, which is sent with each message.
-  std::function<void(raft::NodeId)> met_other_cluster;  // Reports that a node belongs to a cluster with a different id.
+  /// Receives each message that is addressed to this node and cluster.
+  std::function<void(ClusterMessage)> deliver;
+  /// Returns a node's address, if the address is known.
+  std::function<std::optional<Endpoint>(raft::NodeId)> locate;
+  /// Returns this node's history, which is sent with each message.
+  std::function<raft::History()> history;
+  /// Reports that a node belongs to a cluster with a different id.
+  std::function<void(raft::NodeId)> met_other_cluster;
   std::function<void(raft::NodeId)> link_lost;  // Reports that the last stream to a node has ended.
 };
 
 class Transport {
  public:
   /// `authenticator` must outlive this object.
-  Transport(Env& env, TransportOptions options, Authenticator& authenticator, TransportCallbacks owner);
+  Transport(Env& env, TransportOptions options, Authenticator& authenticator,
+            TransportCallbacks owner);
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
   /// Sends the message later, or drops it. Does not suspend.
   void send(raft::Message message);
-  /// Takes part in an accepted stream until it ends. Suspends. Requires: returns before this object is destroyed.
+  /// Takes part in an accepted stream until it ends. Suspends. Requires: returns before this object
+  /// is destroyed.
   void serve(Stream& stream, const Slice& first_frame, const NextFrame& next);
   /// How many attempts to reach a node have failed. After each one its next address is tried.
   std::uint32_t missed(raft::NodeId node) const;
@@ -69,11 +77,11 @@ class Transport {
   struct Peer {
     raft::NodeId node;
     std::vector<ClusterMessage> queue;
-    Link* opened = nullptr;  // The link that this node has opened.
+    Link* opened = nullptr;    // The link that this node has opened.
     Link* accepted = nullptr;  // The newest link that the peer has opened.
-    bool opening = false;  // Whether a fiber is opening a stream or serving the opened stream.
+    bool opening = false;      // Whether a fiber is opening a stream or serving the opened stream.
     std::uint32_t failures = 0;  // The number of consecutive failures.
-    std::uint32_t missed = 0;  // The total number of failures.
+    std::uint32_t missed = 0;    // The total number of failures.
     Time open_after{};
   };
   class Attached;
@@ -100,7 +108,8 @@ class Transport {
   const TransportCallbacks owner_;
 
   // Volatile.
-  std::map<raft::NodeId, Peer> peers_;  // All nodes with which this node has exchanged messages. Each entry takes only a few bytes.
+  /// All nodes with which this node has exchanged messages. Each entry takes only a few bytes.
+  std::map<raft::NodeId, Peer> peers_;
   Backoff backoff_;
   bool closed_ = false;
 

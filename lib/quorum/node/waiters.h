@@ -1,5 +1,5 @@
-// Callers that wait for a decision of the quorum. Each waiter lies on its fiber's stack, and its destructor removes it from the
-// list, however the wait ends.
+// Callers that wait for a decision of the quorum. Each waiter lies on its fiber's stack, and its
+// destructor removes it from the list, however the wait ends.
 #pragma once
 
 #include <cstdint>

@@ -38,10 +38,13 @@ std::optional<std::string> Core::check_invariants() const {
 std::optional<std::string> Core::check_log() const {
   if (snapshot_.last.index > commit_) return "the snapshot goes beyond the commit index";
   if (commit_ > log_.last().index) return "the commit index goes beyond the log";
-  if (log_.base().index > snapshot_.last.index) return "entries are missing between the snapshot and the log";
+  if (log_.base().index > snapshot_.last.index)
+    return "entries are missing between the snapshot and the log";
   if (durable_index() > log_.last().index) return "more is durable than was written";
-  if (voters_.changed_at() > log_.last().index) return "the voters in force come from an entry that is not in the log";
-  if (!log_.has(known_commit_.at)) return "the entry that is known to be committed is not in the log";
+  if (voters_.changed_at() > log_.last().index)
+    return "the voters in force come from an entry that is not in the log";
+  if (!log_.has(known_commit_.at))
+    return "the entry that is known to be committed is not in the log";
   if (log_.last().term > term()) return "the log has an entry of a term that was not adopted";
   // Terms need no scan here, because Log::append already enforces that they never decrease.
   return std::nullopt;
@@ -65,9 +68,11 @@ std::optional<std::string> Core::check_leader(const Leader& leader) const {
   }
 
   for (const auto& [key, peer] : leader.peers) {
-    if (peer.match > log_.last().index) return fmt::format("{} has more than its leader", to_string(key));
+    if (peer.match > log_.last().index)
+      return fmt::format("{} has more than its leader", to_string(key));
     if (peer.next <= peer.match) return fmt::format("{} would be sent what it has", to_string(key));
-    if (peer.next > next_after(log_.last().index)) return fmt::format("{} would be sent what does not exist", to_string(key));
+    if (peer.next > next_after(log_.last().index))
+      return fmt::format("{} would be sent what does not exist", to_string(key));
     const auto* replicating = std::get_if<Replicate>(&peer.state);
     if (replicating != nullptr && replicating->inflight.size() > config_.max_inflight_appends)
       return "more is under way than allowed";
@@ -77,7 +82,8 @@ std::optional<std::string> Core::check_leader(const Leader& leader) const {
 
 std::optional<std::string> Core::check_candidate(const Candidate& candidate) const {
   if (!may_lead()) return "a node that is no voter stands for election";
-  if (candidate.kind == VoteKind::real && hard_state_.vote != self_) return "a candidate did not vote for itself";
+  if (candidate.kind == VoteKind::real && hard_state_.vote != self_)
+    return "a candidate did not vote for itself";
   if (candidate.kind == VoteKind::real && candidate.asked && !durability_.hard_state_durable()) {
     return "a candidate asks for votes before its own is durable";
   }

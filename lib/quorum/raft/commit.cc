@@ -22,15 +22,17 @@ void Core::on(const Propose& propose) {
 }
 
 void Core::appended_since(Index first) {
-  effects_.proposal = ProposalOutcome{.rejection = Rejection::none, .first = {term(), first}, .last = log_.last()};
+  effects_.proposal =
+      ProposalOutcome{.rejection = Rejection::none, .first = {term(), first}, .last = log_.last()};
   send_to_all(Send::news);
 }
 
 /// Returns the greatest index up to which the log is durable on a majority of the voters.
 Index Core::durable_on_majority(const Leader& leader) const {
   const Index own = durability_.log_end();
-  return voters().reached_by_majority(
-      [&](const Voter& voter) { return voter.key == self_ ? own : leader.peers.at(voter.key).match; });
+  return voters().reached_by_majority([&](const Voter& voter) {
+    return voter.key == self_ ? own : leader.peers.at(voter.key).match;
+  });
 }
 
 void Core::try_commit() {
@@ -44,7 +46,8 @@ void Core::try_commit() {
   if (!of_this_term) return;
   commit_to(index);
   send_to_all(Send::news);
-  finish_read_round(leader);  // With fewer voters, the responses so far may already form a majority.
+  // With fewer voters, the responses so far may already form a majority.
+  finish_read_round(leader);
   begin_read_round(leader);
   leave_if_removed();
 }

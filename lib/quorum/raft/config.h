@@ -17,7 +17,8 @@ struct Config {
   /// 5.2 of the paper; Kafka: controller.quorum.fetch.timeout.ms). An observer that does not hear
   /// from a leader for t asks other nodes who leads.
   Duration election_timeout{1000ms};
-  /// How often a leader sends a message when there are no entries, and how often an observer without a leader asks for one.
+  /// How often a leader sends a message when there are no entries, and how often an observer
+  /// without a leader asks for one.
   Duration heartbeat_interval{200ms};
   /// An append carries entries up to this size, and always at least one.
   std::size_t max_append_bytes = 512 * 1024;

@@ -50,11 +50,13 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
   ENSURE(self_.directory.known());
 
   const bool contradicted = !agrees(snapshot_, recovered.entries);
-  const bool holds_discarded = !recovered.entries.empty() && recovered.entries.front().at.index <= snapshot_.last.index;
+  const bool holds_discarded =
+      !recovered.entries.empty() && recovered.entries.front().at.index <= snapshot_.last.index;
   log_ = log_behind(snapshot_, std::move(recovered.entries));
   durability_ = Durability(log_.last().index);
   for (Index index = next_after(log_.base().index); index <= log_.last().index; ++index) {
-    if (const auto* changed = std::get_if<VotersChanged>(&log_.at(index).body)) voters_.changed(index, changed->voters);
+    if (const auto* changed = std::get_if<VotersChanged>(&log_.at(index).body))
+      voters_.changed(index, changed->voters);
     extend_lineage(log_.at(index));
   }
   if (log_.has(recovered.commit.at)) known_commit_ = recovered.commit;
@@ -63,8 +65,8 @@ Core::Core(Config config, ReplicaKey self, Recovered recovered, RandomStream ran
     write_sequence();
     effects_.writes.reset_log = snapshot_.last;
   } else if (holds_discarded) {
-    // The disk still has entries that the snapshot covers. The core does not keep them, so this is its only chance to discard
-    // them.
+    // The disk still has entries that the snapshot covers. The core does not keep them, so this is
+    // its only chance to discard them.
     effects_.writes.discard_to = snapshot_.last.index;
   }
 
@@ -157,13 +159,17 @@ void Core::respond_to_outdated(const Message& message) {
   if (const auto* vote = std::get_if<VoteRequest>(&message.body)) {
     send(message.from, VoteReply{.kind = vote->kind, .granted = false, .leader = leader_heard()});
   } else if (const auto* append = std::get_if<AppendRequest>(&message.body)) {
-    send(message.from, AppendRejected{.previous = append->previous.index, .hint = log_.base(), .read_round = 0});
+    send(message.from,
+         AppendRejected{.previous = append->previous.index, .hint = log_.base(), .read_round = 0});
   } else if (const auto* chunk = std::get_if<SnapshotChunk>(&message.body)) {
-    send(message.from, SnapshotProgress{.snapshot = chunk->snapshot.last, .received_bytes = 0, .read_round = 0});
+    send(message.from,
+         SnapshotProgress{.snapshot = chunk->snapshot.last, .received_bytes = 0, .read_round = 0});
   }
 }
 
-void Core::send(const ReplicaKey& to, MessageBody body) { effects_.send.push_back({self_, to, term(), std::move(body)}); }
+void Core::send(const ReplicaKey& to, MessageBody body) {
+  effects_.send.push_back({self_, to, term(), std::move(body)});
+}
 
 /// Returns the sequence number under which this step's writes become durable.
 std::uint64_t Core::write_sequence() {
@@ -185,7 +191,8 @@ void Core::append(std::variant<NewLeader, Command, VotersChanged> body) {
 void Core::append_to_log(Entry entry) {
   const Index index = entry.at.index;
   durability_.appended(index, index, write_sequence());
-  if (const auto* changed = std::get_if<VotersChanged>(&entry.body)) voters_.changed(index, changed->voters);
+  if (const auto* changed = std::get_if<VotersChanged>(&entry.body))
+    voters_.changed(index, changed->voters);
   extend_lineage(entry);
   effects_.writes.append.push_back(entry);
   log_.append(std::move(entry));
@@ -200,7 +207,8 @@ void Core::extend_lineage(const Entry& entry) {
 
 void Core::fail(std::string what) {
   failed_ = true;
-  if (!effects_.fatal) effects_.fatal = fmt::format("node {}, term {}: {}", self_.node.value(), term().value(), what);
+  if (!effects_.fatal)
+    effects_.fatal = fmt::format("node {}, term {}: {}", self_.node.value(), term().value(), what);
 }
 
 }  // namespace faultline::raft

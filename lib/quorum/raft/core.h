@@ -3,29 +3,37 @@
 // and pre-vote follow Ongaro's thesis. It also has the additions of Kafka's KRaft (KIP-595,
 // KIP-853, KIP-996).
 //
-// Pure: no I/O, no clock, no waiting. A step takes an Input and returns Effects. It never suspends, so that its checks stay true
-// until it ends. Time comes in only as `now`, and randomness only from the stream given at the start.
+// Pure: no I/O, no clock, no waiting. A step takes an Input and returns Effects. It never suspends,
+// so that its checks stay true until it ends. Time comes in only as `now`, and randomness only from
+// the stream given at the start.
 //
 // The driver's part:
-//   1. Reads its disk into a Recovered, constructs the core, carries out start()'s effects, then step after step, one at a time.
-//   2. Makes each step's Writes in the order of their fields, step after step, without waiting for a sync: except that an
-//      installed snapshot must be durable before the log is reset, and a truncation must not be undone behind entries that were
-//      appended after it. After a crash, hard state, snapshot and log may each be as of another of the steps that were not
-//      reported durable. When a sync succeeds, feeds Persisted{n}: n is the last step all of whose writes had *completed before
-//      the sync was issued*. What must not be sent or counted before it is durable (votes, acknowledgements, the leader's own
-//      part of a majority) is sent or counted by the step that takes Persisted. So `send` and `chunks` may always leave at once,
-//      before or after the writes.
+//   1. Reads its disk into a Recovered, constructs the core, carries out start()'s effects, then
+//      step after step, one at a time.
+//   2. Makes each step's Writes in the order of their fields, step after step, without waiting for
+//      a sync: except that an installed snapshot must be durable before the log is reset, and a
+//      truncation must not be undone behind entries that were appended after it. After a crash,
+//      hard state, snapshot and log may each be as of another of the steps that were not reported
+//      durable. When a sync succeeds, feeds Persisted{n}: n is the last step all of whose writes
+//      had *completed before the sync was issued*. What must not be sent or counted before it is
+//      durable (votes, acknowledgements, the leader's own part of a majority) is sent or counted by
+//      the step that takes Persisted. So `send` and `chunks` may always leave at once, before or
+//      after the writes.
 //   3. Feeds Tick when next_deadline() is reached. It changes with every step.
 //   4. Applies `reset`, then `apply`, in order; they are committed, even if not durable here yet.
-//   5. After a failed or timed-out write or sync: destroys the core, and recovers from the disk. Nothing is retried.
-//   6. Sets Recovered::lost_end when recovery finds that durable entries are missing or damaged. If it is not known where the log
-//      ended, or what the node has voted, the directory cannot keep its promises, and needs a new DirectoryId. With a new id the
-//      node is an observer, which can be made a voter.
+//   5. After a failed or timed-out write or sync: destroys the core, and recovers from the disk.
+//      Nothing is retried.
+//   6. Sets Recovered::lost_end when recovery finds that durable entries are missing or damaged. If
+//      it is not known where the log ended, or what the node has voted, the directory cannot keep
+//      its promises, and needs a new DirectoryId. With a new id the node is an observer, which can
+//      be made a voter.
 //   7. May lose, repeat, delay and reorder messages.
-//   8. Sends history() with every message, and feeds no message whose sender has another history (history.h).
+//   8. Sends history() with every message, and feeds no message whose sender has another history
+//      (history.h).
 //
-// Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc, snapshot.cc, read_index.cc,
-// transfer.cc, check_invariants.cc. Decision: docs/internals/decisions/0008-raft-core.md.
+// Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc,
+// snapshot.cc, read_index.cc, transfer.cc, check_invariants.cc. Decision:
+// docs/internals/decisions/0008-raft-core.md.
 #pragma once
 
 #include <cstdint>
@@ -54,8 +62,11 @@ namespace faultline::raft {
 struct Recovered {
   HardState hard_state;
   SnapshotMeta snapshot;  // The default value means that there is no snapshot.
-  std::vector<Entry> entries;  // The entries are consecutive, and may begin before the snapshot's end.
-  Position lost_end{};  // The end of the log before the disk lost entries. The default value means that no entries were lost.
+  /// The entries are consecutive, and may begin before the snapshot's end.
+  std::vector<Entry> entries;
+  /// The end of the log before the disk lost entries. The default value means that no entries were
+  /// lost.
+  Position lost_end{};
   KnownCommit commit{};  // The last Writes::commit that has reached the disk.
 
   /// Returns the disk contents for an initial voter of a new cluster. All initial voters start with
@@ -90,8 +101,9 @@ class Core {
   Effects step(Time now, Input input);
   /// When Tick is due.
   Time next_deadline() const;
-  /// Makes this node the only voter, with all that its log has, and without asking the others. That breaks Raft's promises: it
-  /// is for an operator whose majority is lost for good. Requires: no step was made, and none will be.
+  /// Makes this node the only voter, with all that its log has, and without asking the others. That
+  /// breaks Raft's promises: it is for an operator whose majority is lost for good. Requires: no
+  /// step was made, and none will be.
   Effects force_sole_voter();
 
   // --- what is known ---
@@ -109,7 +121,9 @@ class Core {
   /// Everything up to this index is committed, and was in Effects::apply or a snapshot.
   Index commit_index() const { return commit_; }
   /// What other nodes need to see whether they have the same history.
-  History history() const { return {lineage_, log_.last().index, known_commit_.at.index, known_commit_.term}; }
+  History history() const {
+    return {lineage_, log_.last().index, known_commit_.at.index, known_commit_.term};
+  }
   /// Everything up to here is durable on this node.
   Index durable_index() const { return durability_.log_end(); }
   /// Whether term and vote are durable on this node.
@@ -117,11 +131,15 @@ class Core {
   const VoterSet& voters() const { return voters_.current(); }
   const VoterSet& voters_at_commit() const { return voters_.at(commit_); }
   bool is_voter() const { return voters().contains(self_); }
-  /// Whether this node may stand for election: as a voter, or as a removed voter whose removal is not known to be committed. It
-  /// may be the only node that has the entry with its removal (thesis 4.2.2). Its own vote does not count then.
-  bool may_lead() const { return !config_.votes_only && !lacks_lost_entries() && voters_.named_since(commit_, self_); }
-  /// Whether the disk has lost entries that may be committed, and no leader has replaced them yet. Until then this node does not
-  /// stand for election, and votes as if it still had them (Alagappan et al., FAST 2018, section 3.4).
+  /// Whether this node may stand for election: as a voter, or as a removed voter whose removal is
+  /// not known to be committed. It may be the only node that has the entry with its removal (thesis
+  /// 4.2.2). Its own vote does not count then.
+  bool may_lead() const {
+    return !config_.votes_only && !lacks_lost_entries() && voters_.named_since(commit_, self_);
+  }
+  /// Whether the disk has lost entries that may be committed, and no leader has replaced them yet.
+  /// Until then this node does not stand for election, and votes as if it still had them (Alagappan
+  /// et al., FAST 2018, section 3.4).
   bool lacks_lost_entries() const { return log_.last() < lost_end_; }
   const SnapshotMeta& snapshot() const { return snapshot_; }
   const std::optional<Incoming>& incoming() const { return incoming_; }
@@ -129,8 +147,8 @@ class Core {
   /// Snapshots that are being sent: the driver keeps their files.
   std::vector<Position> snapshots_in_transfer() const;
 
-  /// Describes a snapshot of the state after `index`. Requires: log().base().index <= index <= commit_index() and
-  /// durable_index().
+  /// Describes a snapshot of the state after `index`. Requires: log().base().index <= index <=
+  /// commit_index() and durable_index().
   SnapshotMeta describe_snapshot(Index index, std::uint64_t size_bytes) const;
 
   /// The first broken invariant of this state, if there is any.
@@ -203,7 +221,9 @@ class Core {
 
   // commit.cc
   void on(const Propose& propose);
-  void outcome(Rejection rejection) { effects_.proposal = ProposalOutcome{.rejection = rejection, .first = {}, .last = {}}; }
+  void outcome(Rejection rejection) {
+    effects_.proposal = ProposalOutcome{.rejection = rejection, .first = {}, .last = {}};
+  }
   void appended_since(Index first);
   void try_commit();
   Index durable_on_majority(const Leader& leader) const;
@@ -262,18 +282,25 @@ class Core {
   VoterHistory voters_;
   /// Covers snapshot and log. Messages share it, so it is replaced instead of changed.
   std::shared_ptr<const Lineage> lineage_;
-  KnownCommit known_commit_;  // This is at least commit_, and can be ahead of commit_ after a restart.
+  /// This is at least commit_, and can be ahead of commit_ after a restart.
+  KnownCommit known_commit_;
   Durability durability_;
 
   // Volatile. Invariant: snapshot_.last.index <= commit_ <= log_.last().index.
   Index commit_;
   Role role_;
   RandomStream random_;
-  NodeId asked_;  // The node that this observer last asked for the leader, or the node that it has followed since then.
+  /// The node that this observer last asked for the leader, or the node that it has followed since
+  /// then.
+  NodeId asked_;
   std::optional<HeardLeader> last_followed_;
-  std::optional<Incoming> incoming_;  // An incoming snapshot is kept when the leader is lost, because a chunk may take longer than an election timeout.
-  int leaderless_terms_ = 0;  // The number of terms that have begun since this node last heard from a leader.
-  std::optional<Time> hurry_until_;  // This is set from LeaderDeparted until this node hears from another leader.
+  /// An incoming snapshot is kept when the leader is lost, because a chunk may take longer than an
+  /// election timeout.
+  std::optional<Incoming> incoming_;
+  /// The number of terms that have begun since this node last heard from a leader.
+  int leaderless_terms_ = 0;
+  /// This is set from LeaderDeparted until this node hears from another leader.
+  std::optional<Time> hurry_until_;
   bool failed_ = false;
 
   // The state of the current step.

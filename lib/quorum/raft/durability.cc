@@ -25,7 +25,8 @@ void Durability::installed(Index valid, Index last, bool keep_log, std::uint64_t
     end_ = last;
   }
   while (!pending_.empty() && pending_.front().last <= last) pending_.pop_front();
-  if (!pending_.empty()) pending_.front().first = std::max(pending_.front().first, next_after(last));
+  if (!pending_.empty())
+    pending_.front().first = std::max(pending_.front().first, next_after(last));
   if (sound < last) pending_.push_front({next_after(sound), last, sequence});
 }
 

@@ -1,8 +1,9 @@
-// Durability: which part of the core's state is certainly on the disk. The driver writes and syncs in the background, and reports
-// sequence numbers.
+// Durability: which part of the core's state is certainly on the disk. The driver writes and syncs
+// in the background, and reports sequence numbers.
 //
-// The log's durable part ends before the first entry whose write is not known to be covered by a sync; the pending ranges are in
-// the order of the log, not of the writes, since an installed snapshot may be written after entries that follow it.
+// The log's durable part ends before the first entry whose write is not known to be covered by a
+// sync; the pending ranges are in the order of the log, not of the writes, since an installed
+// snapshot may be written after entries that follow it.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,8 @@ class Durability {
   void hard_state_written(std::uint64_t sequence) { hard_state_ = sequence; }
   void appended(Index first, Index last, std::uint64_t sequence);
   void truncated_to(Index index);
-  /// A snapshot up to `last` replaces entries; those up to `valid` were there before, and are the same.
+  /// A snapshot up to `last` replaces entries; those up to `valid` were there before, and are the
+  /// same.
   void installed(Index valid, Index last, bool keep_log, std::uint64_t sequence);
 
   /// Requires: sequence was issued.

@@ -19,20 +19,25 @@ struct ChunkWrite {
   Slice data;
 };
 
-/// Changes of what is on the disk, to be made in the order of these fields. `sequence` grows by one with each non-empty set.
+/// Changes of what is on the disk, to be made in the order of these fields. `sequence` grows by one
+/// with each non-empty set.
 struct Writes {
   std::uint64_t sequence = 0;  // The value 0 means that nothing needs to become durable.
   std::optional<HardState> hard_state;
   std::optional<ChunkWrite> chunk;
-  std::optional<SnapshotMeta> install;  // A completely received snapshot, which the driver must sync and then rename.
+  /// A completely received snapshot, which the driver must sync and then rename.
+  std::optional<SnapshotMeta> install;
   std::optional<Position> reset_log;  // The log is emptied, and continues after this position.
-  std::optional<Index> truncate_to;  // The entries after this index are removed.
+  std::optional<Index> truncate_to;   // The entries after this index are removed.
   std::vector<Entry> append;
-  std::optional<Index> discard_to;  // The entries up to this index can be removed once all writes above are durable.
-  std::optional<KnownCommit> commit;  // This write needs no sync, because an older value is still true.
+  /// The entries up to this index can be removed once all writes above are durable.
+  std::optional<Index> discard_to;
+  /// This write needs no sync, because an older value is still true.
+  std::optional<KnownCommit> commit;
 };
 
-/// A chunk that the driver reads from its snapshot file and sends. After a failed read nothing is sent: the core will try again.
+/// A chunk that the driver reads from its snapshot file and sends. After a failed read nothing is
+/// sent: the core will try again.
 struct ChunkToSend {
   Message message;  // A SnapshotChunk message without its data.
   std::size_t size_bytes = 0;
@@ -41,14 +46,15 @@ struct ChunkToSend {
 enum class Rejection : std::uint8_t {
   none,
   not_leader,
-  transferring,  // Leadership is being handed over.
+  transferring,        // Leadership is being handed over.
   change_in_progress,  // The last change of voters is not committed.
   term_not_committed,  // No entry of this term is committed yet.
-  not_caught_up,  // The new voter lacks entries or does not respond.
-  votes_only,  // The new voter would never lead. With a majority of such voters, there would be no leader.
+  not_caught_up,       // The new voter lacks entries or does not respond.
+  /// The new voter would never lead. With a majority of such voters, there would be no leader.
+  votes_only,
   already_voter,
   not_a_voter,
-  last_voter,  // A quorum without voters could never elect a leader.
+  last_voter,       // A quorum without voters could never elect a leader.
   none_would_lead,  // The remaining voters never lead.
   majority_silent,  // Too few of the remaining voters respond to commit entries or elect a leader.
 };
@@ -59,25 +65,29 @@ std::string_view to_string(Rejection rejection);
 /// committed if and only if an entry with the same term is applied at that index.
 struct ProposalOutcome {
   Rejection rejection = Rejection::none;
-  Position
-      first;  // The position of the first new entry, if there are new entries.
+  Position first;  // The position of the first new entry, if there are new entries.
   Position last;
 };
 
 struct ReadOutcome {
   std::uint64_t id = 0;
-  std::optional<Index> index;  // The read may run once this index is applied. If the index is unset, this node does not lead, and the caller must ask another node.
+  /// The read may run once this index is applied. If the index is unset, this node does not lead,
+  /// and the caller must ask another node.
+  std::optional<Index> index;
 };
 
 struct Effects {
   Writes writes;  // The driver starts these writes first, and does not wait for them.
-  std::vector<Message> send;  // These messages can be sent at once. Messages that must wait for the disk come from a later step.
-  std::vector<ChunkToSend> chunks;  // These chunks can be sent at once.
+  /// These messages can be sent at once. Messages that must wait for the disk come from a later
+  /// step.
+  std::vector<Message> send;
+  std::vector<ChunkToSend> chunks;    // These chunks can be sent at once.
   std::optional<SnapshotMeta> reset;  // A snapshot that replaces the state machine's state.
   std::vector<Entry> apply;  // The committed entries, which the driver applies after `reset`.
   std::optional<ProposalOutcome> proposal;
   std::vector<ReadOutcome> reads;
-  /// A promise of the protocol is broken (a committed entry would have to go). The core must not be stepped again.
+  /// A promise of the protocol is broken (a committed entry would have to go). The core must not be
+  /// stepped again.
   std::optional<std::string> fatal;
 };
 

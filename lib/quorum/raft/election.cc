@@ -37,7 +37,8 @@ void Core::adopt_term(Term term) {
   const auto* follower = std::get_if<Follower>(&role_);
   // The deadline counts from when this voter last heard from a leader. Otherwise a candidate
   // without votes could stop other voters from starting an election.
-  const std::optional<Time> deadline = follower == nullptr ? std::nullopt : std::optional(follower->deadline);
+  const std::optional<Time> deadline =
+      follower == nullptr ? std::nullopt : std::optional(follower->deadline);
   become_follower(std::nullopt);
   if (deadline && may_lead()) std::get<Follower>(role_).deadline = *deadline;
 }
@@ -48,8 +49,10 @@ void Core::adopt_term(Term term) {
 /// had not noticed the departure may have refused its vote.
 Time Core::sample_election_deadline() {
   const Duration least =
-      hurries() ? config_.heartbeat_interval : config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
-  const Duration extra(static_cast<Duration::rep>(random_.below(static_cast<std::uint64_t>(least.count()))));
+      hurries() ? config_.heartbeat_interval
+                : config_.election_timeout * (1 << std::clamp(leaderless_terms_ - 2, 0, 3));
+  const Duration extra(
+      static_cast<Duration::rep>(random_.below(static_cast<std::uint64_t>(least.count()))));
   return after(now_, least + extra);
 }
 
@@ -66,7 +69,8 @@ void Core::election_timed_out() {
   // The last vote is still being written. Another candidacy would only mean more to write.
   if (!durability_.hard_state_durable()) {
     reachable(probes::vote_outlasts_election);
-    (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) = sample_election_deadline();
+    (candidate != nullptr ? candidate->deadline : std::get<Follower>(role_).deadline) =
+        sample_election_deadline();
     return;
   }
   // All voters in this node's log may have been replaced while the node was away. The current
@@ -90,18 +94,20 @@ void Core::on(LeaderDeparted) {
   hurry_until_ = after(now_, config_.election_timeout);
   become_follower(std::nullopt);
   if (!may_lead()) return;
-  const auto ahead =
-      std::ranges::count_if(voters(), [&](const Voter& voter) { return voter.key != departed && voter.key < self_; });
+  const auto ahead = std::ranges::count_if(
+      voters(), [&](const Voter& voter) { return voter.key != departed && voter.key < self_; });
   const Duration turn = config_.hurried_interval();
   std::get<Follower>(role_).deadline = after(now_, turn / 4 + ahead * turn);
 }
 
 /// Returns the time when an observer without a leader asks the next node.
-Time Core::next_search() const { return after(now_, hurries() ? config_.hurried_interval() : config_.heartbeat_interval); }
+Time Core::next_search() const {
+  return after(now_, hurries() ? config_.hurried_interval() : config_.heartbeat_interval);
+}
 
-/// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one node after the other, the lost
-/// leader last (KIP-595: a fetch that times out goes to another of the bootstrap servers). A leader serves it; other nodes name
-/// the leader that they hear.
+/// Voters do not know the observers, and so do not tell them of a new leader. An observer asks one
+/// node after the other, the lost leader last (KIP-595: a fetch that times out goes to another of
+/// the bootstrap servers). A leader serves it; other nodes name the leader that they hear.
 void Core::seek_leader() {
   // A follower that has granted a vote must still send its response.
   const auto* follower = std::get_if<Follower>(&role_);
@@ -121,8 +127,8 @@ void Core::ask_next_of(std::set<NodeId> nodes) {
   ask_to_be_served({asked_, DirectoryId()});
 }
 
-/// Tells the observers that this node does not lead any more, so that they need not wait until they notice. Voters notice soon
-/// enough.
+/// Tells the observers that this node does not lead any more, so that they need not wait until they
+/// notice. Voters notice soon enough.
 void Core::dismiss_observers(const Leader& led) {
   for (const auto& [key, peer] : led.peers) {
     if (!voters().contains(key)) send(key, LeaderHint{.leader = std::nullopt});
@@ -137,7 +143,8 @@ void Core::begin_prevote() {
   candidate.deadline = sample_election_deadline();
   role_ = std::move(candidate);
   for (const Voter& voter : voters()) {
-    if (voter.key != self_) send(voter.key, VoteRequest{.kind = VoteKind::pre, .last = log_.last()});
+    if (voter.key != self_)
+      send(voter.key, VoteRequest{.kind = VoteKind::pre, .last = log_.last()});
   }
   count_votes();
 }
@@ -160,7 +167,8 @@ void Core::ask_for_votes() {
   candidate.deadline = sample_election_deadline();
   candidate.granted.insert(self_);
   for (const Voter& voter : voters()) {
-    if (voter.key != self_) send(voter.key, VoteRequest{.kind = VoteKind::real, .last = log_.last()});
+    if (voter.key != self_)
+      send(voter.key, VoteRequest{.kind = VoteKind::real, .last = log_.last()});
   }
   count_votes();
 }
@@ -195,7 +203,9 @@ void Core::become_leader() {
 std::optional<ReplicaKey> Core::leader_heard() const {
   if (leads()) return self_;
   const auto* follower = std::get_if<Follower>(&role_);
-  return follower != nullptr && now_ < after(follower->heard, config_.election_timeout) ? follower->leader : std::nullopt;
+  return follower != nullptr && now_ < after(follower->heard, config_.election_timeout)
+             ? follower->leader
+             : std::nullopt;
 }
 
 bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const {
@@ -210,7 +220,8 @@ bool Core::grants(const ReplicaKey& candidate, const VoteRequest& request) const
 /// candidate may not have arrived yet (thesis 4.1).
 void Core::on(const ReplicaKey& from, const VoteRequest& request) {
   const bool granted = grants(from, request);
-  if (request.kind == VoteKind::real && !granted && hard_state_.vote) reachable(probes::votes_split);
+  if (request.kind == VoteKind::real && !granted && hard_state_.vote)
+    reachable(probes::votes_split);
   if (request.kind == VoteKind::pre || !granted) {
     send(from, VoteReply{.kind = request.kind, .granted = granted, .leader = leader_heard()});
     return;

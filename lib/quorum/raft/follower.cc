@@ -1,8 +1,9 @@
 // Handles incoming appends (section 5.3 of the Raft paper).
 //
-// Entries that match are skipped, so that late and repeated messages do not truncate the log. Entries that contradict the
-// leader's are truncated, but never below the commit index: that would mean that the protocol is broken, and the node stops. Only
-// entries that a sync has covered are acknowledged.
+// Entries that match are skipped, so that late and repeated messages do not truncate the log.
+// Entries that contradict the leader's are truncated, but never below the commit index: that would
+// mean that the protocol is broken, and the node stops. Only entries that a sync has covered are
+// acknowledged.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -39,7 +40,9 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   if (!skip_discarded(request)) return;
   if (!log_.has(request.previous)) {
     const Position hint = log_.last_not_after(request.previous);
-    send(from, AppendRejected{.previous = request.previous.index, .hint = hint, .read_round = follower->read_round});
+    send(from,
+         AppendRejected{
+             .previous = request.previous.index, .hint = hint, .read_round = follower->read_round});
     return;
   }
   const Index end = request.previous.index + static_cast<std::int64_t>(request.entries.size());
@@ -49,8 +52,8 @@ void Core::on(const ReplicaKey& from, AppendRequest& request) {
   respond_to_leader();
 }
 
-/// Skips entries that a snapshot here covers: they are committed, and so the same as the leader's. Returns: false if the entries
-/// after them have a lower term, which no leader sends.
+/// Skips entries that a snapshot here covers: they are committed, and so the same as the leader's.
+/// Returns: false if the entries after them have a lower term, which no leader sends.
 bool Core::skip_discarded(AppendRequest& request) const {
   const Position& base = log_.base();
   if (request.previous.index >= base.index) return true;
@@ -64,7 +67,8 @@ bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
   if (overtaken) reachable(probes::append_overtaken);
   // Known bug: the end of a delayed append is taken for the end of the log.
   if (bug(bugs::redpanda_17731) && overtaken && !truncate_after(end)) return false;
-  const auto news = std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
+  const auto news =
+      std::ranges::find_if_not(entries, [this](const Entry& entry) { return log_.has(entry.at); });
   if (news == entries.end()) return true;
   if (news->at.index <= log_.last().index && !truncate_after(before(news->at.index))) return false;
   std::for_each(news, entries.end(), [this](Entry& entry) { append_to_log(std::move(entry)); });
@@ -74,7 +78,8 @@ bool Core::accept_entries(std::vector<Entry>& entries, Index end) {
 /// Returns false if the truncation would remove committed entries.
 bool Core::truncate_after(Index index) {
   if (index < commit_) {
-    fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(), commit_.value()));
+    fail(fmt::format("asked to truncate to {}, but {} is committed", index.value(),
+                     commit_.value()));
     return false;
   }
   reachable(probes::entries_truncated);
@@ -108,7 +113,8 @@ void Core::respond_to_leader() {
 void Core::follower_persisted(Follower& follower) {
   if (!durability_.hard_state_durable()) return;
   if (follower.pending_vote) {
-    send(*follower.pending_vote, VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
+    send(*follower.pending_vote,
+         VoteReply{.kind = VoteKind::real, .granted = true, .leader = std::nullopt});
     follower.pending_vote.reset();
   }
   const bool news = std::min(follower.received, durability_.log_end()) > follower.acknowledged;

@@ -11,7 +11,8 @@ namespace {
 // Entry 1 names the first voters, and the first leader appends entry 2.
 constexpr Index founding_index(2);
 
-/// The first entry has no leader. Nodes that were formatted with different voters have different first entries.
+/// The first entry has no leader. Nodes that were formatted with different voters have different
+/// first entries.
 Incarnation digest_of(const VoterSet& voters) {
   std::uint64_t digest = 0;
   for (const Voter& voter : voters) digest = hash_text(to_string(voter.key), digest);
@@ -26,12 +27,14 @@ Incarnation author_of(const Entry& entry) {
 
 /// Returns nothing if the entry is older than the terms that the lineage keeps.
 std::optional<Term> term_of_entry(const Lineage& lineage, Index index) {
-  const auto next = std::ranges::upper_bound(lineage.terms, index, {}, [](const TermStart& start) { return start.at.index; });
+  const auto next = std::ranges::upper_bound(lineage.terms, index, {},
+                                             [](const TermStart& start) { return start.at.index; });
   if (next == lineage.terms.begin()) return std::nullopt;
   return std::prev(next)->at.term;
 }
 
-/// Compares only the latest term that both know. Logs with the same leader in that term are the same before it.
+/// Compares only the latest term that both know. Logs with the same leader in that term are the
+/// same before it.
 bool has_two_leaders(const Lineage& one, const Lineage& other) {
   auto mine = one.terms.rbegin();
   auto theirs = other.terms.rbegin();
@@ -72,7 +75,8 @@ bool differ_at(const Lineage& one, const Lineage& other, Index index) {
 
 Lineage lineage_of(const SnapshotMeta& snapshot) {
   const bool is_of_older_program = snapshot.lineage.terms.empty() && snapshot.last.index > Index();
-  return is_of_older_program ? Lineage{.founder = {}, .terms = {{snapshot.last, {}}}} : snapshot.lineage;
+  return is_of_older_program ? Lineage{.founder = {}, .terms = {{snapshot.last, {}}}}
+                             : snapshot.lineage;
 }
 
 bool begins_term(const Lineage& lineage, const Entry& entry) {
@@ -101,7 +105,8 @@ std::optional<Divergence> find_divergence(const History& one, const History& oth
   const Index agreed = std::max(must_agree_up_to(one, other), must_agree_up_to(other, one));
 
   if (agreed >= founding_index && mine.founder != theirs.founder) return Divergence::founding;
-  if (has_two_leaders(mine, theirs)) return agreed < founding_index ? Divergence::founding : Divergence::leaders;
+  if (has_two_leaders(mine, theirs))
+    return agreed < founding_index ? Divergence::founding : Divergence::leaders;
   if (differ_at(mine, theirs, agreed)) return Divergence::commits;
   return std::nullopt;
 }
@@ -109,16 +114,22 @@ std::optional<Divergence> find_divergence(const History& one, const History& oth
 bool was_recovered_after(const History& own, const History& other) {
   const std::vector<TermStart>& theirs = other.lineage->terms;
   const Term reached = theirs.empty() ? Term() : theirs.back().at.term;
-  return std::ranges::any_of(own.lineage->terms,
-                             [&](const TermStart& start) { return start.leader.is_of_recovery() && start.at.term > reached; });
+  return std::ranges::any_of(own.lineage->terms, [&](const TermStart& start) {
+    return start.leader.is_of_recovery() && start.at.term > reached;
+  });
 }
 
 std::string_view cause_of(Divergence divergence) {
   switch (divergence) {
-    case Divergence::founding: return "the two were founded separately: servers have started empty, or were formatted again";
-    case Divergence::leaders: return "one term has had two leaders: servers were restored from backups, or recovered";
-    case Divergence::commits: return "one lacks what the other has committed: servers were restored from backups, or recovered";
-    case Divergence::recovery: return "this server was recovered, but the majority is not lost and has a leader";
+    case Divergence::founding:
+      return "the two were founded separately: servers have started empty, or were formatted again";
+    case Divergence::leaders:
+      return "one term has had two leaders: servers were restored from backups, or recovered";
+    case Divergence::commits:
+      return "one lacks what the other has committed: servers were restored from backups, or "
+             "recovered";
+    case Divergence::recovery:
+      return "this server was recovered, but the majority is not lost and has a leader";
   }
   return {};
 }

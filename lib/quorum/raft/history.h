@@ -1,12 +1,14 @@
 // These pure functions decide whether the logs of two nodes can belong to the same quorum.
 //
-// Raft takes two entries with the same term and index for the same entry. That holds only while no voter forgets what it has
-// promised. If a majority starts empty, is formatted again or is restored from backups, it elects leaders for terms that had
-// leaders before, and it commits other entries at indexes that were committed before. That is a second history.
+// Raft takes two entries with the same term and index for the same entry. That holds only while no
+// voter forgets what it has promised. If a majority starts empty, is formatted again or is restored
+// from backups, it elects leaders for terms that had leaders before, and it commits other entries
+// at indexes that were committed before. That is a second history.
 //
-// So the first entry of each term names the incarnation of its leader, and each node remembers where its terms began, as
-// PostgreSQL does in its timeline history. The incarnation of the first leader is the id of the history. Nodes show each other
-// their History with every message, and drop the messages of a node that diverges.
+// So the first entry of each term names the incarnation of its leader, and each node remembers
+// where its terms began, as PostgreSQL does in its timeline history. The incarnation of the first
+// leader is the id of the history. Nodes show each other their History with every message, and drop
+// the messages of a node that diverges.
 // Decision: docs/internals/decisions/0036-histories.md.
 #pragma once
 
@@ -28,16 +30,18 @@ inline constexpr std::size_t lineage_terms_max = 1000;
 Lineage lineage_of(const SnapshotMeta& snapshot);
 /// Returns whether `entry`, which is the log's next entry, begins a term.
 bool begins_term(const Lineage& lineage, const Entry& entry);
-/// Adds the term that `entry` begins, and drops the oldest terms before `commit` if there are too many.
+/// Adds the term that `entry` begins, and drops the oldest terms before `commit` if there are too
+/// many.
 void add_term(Lineage& lineage, const Entry& entry, Index commit);
 /// Returns the lineage of the same log up to the entry `last`.
 Lineage lineage_up_to(Lineage lineage, const Position& last);
 
 /// The summary of its log that a node sends to other nodes.
 struct History {
-  std::shared_ptr<const Lineage> lineage;  // The lineage is never null, and is shared with the messages that are waiting to be sent.
+  /// The lineage is never null, and is shared with the messages that are waiting to be sent.
+  std::shared_ptr<const Lineage> lineage;
   Index last;
-  Index commit;  // See KnownCommit.
+  Index commit;      // See KnownCommit.
   Term commit_term;  // See KnownCommit.
 };
 
@@ -45,9 +49,10 @@ struct History {
 /// model.
 enum class Divergence : std::uint8_t {
   founding,  // The logs were founded separately.
-  leaders,  // One term has had two leaders.
-  commits,  // One log lacks an entry that the other log had committed.
-  recovery,  // One log was recovered, but the quorum that it was meant to replace still has a leader.
+  leaders,   // One term has had two leaders.
+  commits,   // One log lacks an entry that the other log had committed.
+  /// One log was recovered, but the quorum that it was meant to replace still has a leader.
+  recovery,
 };
 
 /// Returns nothing if one quorum can have produced both logs. The order of the arguments does not

@@ -20,21 +20,22 @@ struct Received {
   Message message;
 };
 
-/// All writes up to and including `sequence` (Writes::sequence) are durable: a sync succeeded that was issued after they had
-/// completed.
+/// All writes up to and including `sequence` (Writes::sequence) are durable: a sync succeeded that
+/// was issued after they had completed.
 struct Persisted {
   std::uint64_t sequence = 0;
 };
 
-/// Commands to append, in this order. Outcome: Effects::proposal. The caller makes the batches: commands of one Propose share
-/// messages and syncs.
+/// Commands to append, in this order. Outcome: Effects::proposal. The caller makes the batches:
+/// commands of one Propose share messages and syncs.
 struct Propose {
   std::vector<Slice> commands;
 };
 
-/// The driver has written a snapshot, and it is durable. Requires: snapshot == describe_snapshot(index, size) at an index that
-/// the driver applied and that is durable here. Entries up to `discard_to` (<= snapshot.last.index) are removed from memory and
-/// log. Later ones stay, for slower followers.
+/// The driver has written a snapshot, and it is durable. Requires: snapshot ==
+/// describe_snapshot(index, size) at an index that the driver applied and that is durable here.
+/// Entries up to `discard_to` (<= snapshot.last.index) are removed from memory and log. Later ones
+/// stay, for slower followers.
 struct SnapshotTaken {
   SnapshotMeta snapshot;
   Index discard_to;
@@ -58,7 +59,8 @@ struct TransferLeadership {
   std::set<NodeId> leaving{};
 };
 
-/// Asks for the index up to which the log must be applied, so that a read sees everything that was committed before now. Outcome:
+/// Asks for the index up to which the log must be applied, so that a read sees everything that was
+/// committed before now. Outcome:
 /// Effects::reads, some steps later.
 struct ReadIndex {
   std::uint64_t id = 0;  // The caller chooses this id.
@@ -73,7 +75,7 @@ struct LeaderDeparted {};
 /// The node leaves the quorum for as long as its process runs. Requires: it gets no more messages.
 struct Withdraw {};
 
-using Input = std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter, TransferLeadership,
-                           ReadIndex, LeaderLinkLost, LeaderDeparted, Withdraw>;
+using Input = std::variant<Tick, Received, Persisted, Propose, SnapshotTaken, AddVoter, RemoveVoter,
+                           TransferLeadership, ReadIndex, LeaderLinkLost, LeaderDeparted, Withdraw>;
 
 }  // namespace faultline::raft

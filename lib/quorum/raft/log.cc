@@ -25,9 +25,11 @@ const Entry& Log::at(Index index) const {
 
 Position Log::last_not_after(const Position& bound) const {
   // Terms do not fall along the log, so both bounds cut off a tail.
-  const auto in_term =
-      std::ranges::upper_bound(entries_, bound.term, {}, [](const Entry& entry) { return entry.at.term; }) - entries_.begin();
-  const auto in_index = std::clamp<std::int64_t>(bound.index - base_.index, 0, static_cast<std::int64_t>(entries_.size()));
+  const auto in_term = std::ranges::upper_bound(entries_, bound.term, {},
+                                                [](const Entry& entry) { return entry.at.term; }) -
+                       entries_.begin();
+  const auto in_index = std::clamp<std::int64_t>(bound.index - base_.index, 0,
+                                                 static_cast<std::int64_t>(entries_.size()));
   const auto count = std::min<std::int64_t>(in_term, in_index);
   return count == 0 ? base_ : entries_[static_cast<std::size_t>(count - 1)].at;
 }

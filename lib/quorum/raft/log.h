@@ -1,7 +1,7 @@
 // Log: the part of the log that is in memory, which is everything after the discarded entries.
 //
-// A metadata log is short between two snapshots, so all of it stays here: terms are looked up and followers are served without a
-// disk read, and the core stays pure. Payloads are shared slices.
+// A metadata log is short between two snapshots, so all of it stays here: terms are looked up and
+// followers are served without a disk read, and the core stays pure. Payloads are shared slices.
 #pragma once
 
 #include <deque>

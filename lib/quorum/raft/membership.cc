@@ -41,7 +41,8 @@ void Core::on(const AddVoter& add) {
   if (peer != peers.end() && peer->second.votes_only) return outcome(Rejection::votes_only);
   // A new voter that lags would block commits until it has caught up (thesis 4.2.1).
   const bool caught_up = peer != peers.end() && peer->second.match >= commit_;
-  if (!caught_up || !has_responded_since_asked(peer->first, peer->second)) return outcome(Rejection::not_caught_up);
+  if (!caught_up || !has_responded_since_asked(peer->first, peer->second))
+    return outcome(Rejection::not_caught_up);
   change_voters(voters().with(add.voter));
 }
 
@@ -87,15 +88,17 @@ bool Core::responds(const Voter& voter) const {
 }
 
 bool Core::majority_responds(const VoterSet& voters) const {
-  const auto responding = std::ranges::count_if(voters, [this](const Voter& voter) { return responds(voter); });
+  const auto responding =
+      std::ranges::count_if(voters, [this](const Voter& voter) { return responds(voter); });
   return static_cast<std::size_t>(responding) >= voters.majority();
 }
 
 /// Returns whether any responsive node in `voters` may become the leader.
 bool Core::any_may_lead(const VoterSet& voters) const {
   const auto& peers = std::get<Leader>(role_).peers;
-  return std::ranges::any_of(
-      voters, [&](const Voter& voter) { return voter.key == self_ || (responds(voter) && !peers.at(voter.key).votes_only); });
+  return std::ranges::any_of(voters, [&](const Voter& voter) {
+    return voter.key == self_ || (responds(voter) && !peers.at(voter.key).votes_only);
+  });
 }
 
 /// Makes the leader replicate to every voter. A removed voter becomes an observer, so it still
@@ -117,14 +120,16 @@ Time Core::quorum_lost_at(const Leader& leader) const {
   // Known bug: a leader that is isolated together with some clients stays the leader forever and
   // commits nothing.
   if (bug(bugs::kafka_15489)) return no_deadline;
-  const Time heard = voters().reached_by_majority(
-      [&](const Voter& voter) { return voter.key == self_ ? no_deadline : leader.peers.at(voter.key).heard; });
+  const Time heard = voters().reached_by_majority([&](const Voter& voter) {
+    return voter.key == self_ ? no_deadline : leader.peers.at(voter.key).heard;
+  });
   return after(heard, config_.check_quorum_timeout());
 }
 
 void Core::forget_silent_observers(Leader& leader) {
   std::erase_if(leader.peers, [this](const auto& entry) {
-    return !voters().contains(entry.first) && now_ >= after(entry.second.heard, config_.observer_timeout());
+    return !voters().contains(entry.first) &&
+           now_ >= after(entry.second.heard, config_.observer_timeout());
   });
 }
 

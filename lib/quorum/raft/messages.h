@@ -17,8 +17,12 @@
 namespace faultline::raft {
 
 enum class VoteKind : std::uint8_t {
-  pre,  // A pre-vote asks "would you vote for me?" and does not change the receiver's state (KIP-996; thesis 9.6). The message has the sender's current term.
-  real,  // A real vote follows section 5.2 of the paper. The message has the term that the sender wants to lead.
+  /// A pre-vote asks "would you vote for me?" and does not change the receiver's state (KIP-996;
+  /// thesis 9.6). The message has the sender's current term.
+  pre,
+  /// A real vote follows section 5.2 of the paper. The message has the term that the sender wants
+  /// to lead.
+  real,
 };
 
 struct VoteRequest {
@@ -35,16 +39,21 @@ struct VoteReply {
 struct AppendRequest {
   Position previous;  // The position just before `entries`. The receiver must have that entry.
   std::vector<Entry> entries;  // The entries are consecutive. A heartbeat has no entries.
-  Index commit;  // The leader's commit index, which may be past the end of `entries`.
-  std::uint64_t read_round = 0;  // The reply echoes this number, which proves that the sender was still the leader when it sent the request.
+  Index commit;                // The leader's commit index, which may be past the end of `entries`.
+  /// The reply echoes this number, which proves that the sender was still the leader when it sent
+  /// the request.
+  std::uint64_t read_round = 0;
 };
 
 /// The entries match, or are in the log now.
 struct AppendAccepted {
   Index received;  // The logs of the sender and the receiver match up to this index.
-  Index durable;  // The log is synced up to this index, which is at most `received`. Only this index counts for a commit.
+  /// The log is synced up to this index, which is at most `received`. Only this index counts for a
+  /// commit.
+  Index durable;
   std::uint64_t read_round = 0;
-  bool votes_only = false;  // If true, the sender never stands for election, so leadership cannot be transferred to it.
+  /// If true, the sender never stands for election, so leadership cannot be transferred to it.
+  bool votes_only = false;
 };
 
 /// The receiver does not have `previous`.
@@ -64,7 +73,8 @@ struct SnapshotChunk {
   std::uint64_t read_round = 0;
 };
 
-/// How much of the snapshot has arrived. When all of it is installed and durable, AppendAccepted says so.
+/// How much of the snapshot has arrived. When all of it is installed and durable, AppendAccepted
+/// says so.
 struct SnapshotProgress {
   Position snapshot;
   std::uint64_t received_bytes = 0;
@@ -80,14 +90,17 @@ struct Observe {
   Position last;
 };
 
-/// The response of a node that does not lead, and a leader's last message to its observers when it resigns.
+/// The response of a node that does not lead, and a leader's last message to its observers when it
+/// resigns.
 struct LeaderHint {
   std::optional<ReplicaKey> leader;
 };
 
 /// Bytes of the state machine. The driver handles them, and the core never sees this message.
 struct Forward {
-  bool is_command = false;  // If true, the leader proposes `data` as a command. Otherwise `data` is a note, which is not logged.
+  /// If true, the leader proposes `data` as a command. Otherwise `data` is a note, which is not
+  /// logged.
+  bool is_command = false;
   Slice data;
 };
 
@@ -97,13 +110,14 @@ struct Introduction {
   bool wants_reply = false;  // If true, the receiver replies if it has a different history.
 };
 
-using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted, AppendRejected, SnapshotChunk,
-                                 SnapshotProgress, TimeoutNow, Observe, LeaderHint, Forward, Introduction>;
+using MessageBody = std::variant<VoteRequest, VoteReply, AppendRequest, AppendAccepted,
+                                 AppendRejected, SnapshotChunk, SnapshotProgress, TimeoutNow,
+                                 Observe, LeaderHint, Forward, Introduction>;
 
 struct Message {
   ReplicaKey from;
   ReplicaKey to;  // In an Observe message, the receiver's directory may be unknown.
-  Term term;  // The sender's term.
+  Term term;      // The sender's term.
   MessageBody body;
 };
 

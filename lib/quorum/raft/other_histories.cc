@@ -14,7 +14,8 @@ bool OtherHistories::outnumber(const VoterSet& voters, const std::set<NodeId>& c
     if (configured.contains(node)) ++other_configured;
   }
 
-  const bool leave_no_majority = other_voters > 0 && voters.size() - other_voters < voters.majority();
+  const bool leave_no_majority =
+      other_voters > 0 && voters.size() - other_voters < voters.majority();
   return leave_no_majority || other_configured > configured.size() / 2;
 }
 

@@ -1,9 +1,10 @@
 // OtherHistories tracks the nodes that have shown a different history, and decides whether this
 // node must stop participating. Pure.
 //
-// Two nodes that diverge cannot tell which of them is right, so the majority decides. A node is left out when the nodes of other
-// histories leave it no majority of its voters. It is also left out when they are a majority of the configured nodes: a recovered
-// node is its own only voter, and must not serve beside the quorum that it was meant to replace.
+// Two nodes that diverge cannot tell which of them is right, so the majority decides. A node is
+// left out when the nodes of other histories leave it no majority of its voters. It is also left
+// out when they are a majority of the configured nodes: a recovered node is its own only voter, and
+// must not serve beside the quorum that it was meant to replace.
 #pragma once
 
 #include <map>
@@ -17,8 +18,9 @@ namespace faultline::raft {
 
 /// The advice for an operator whose nodes have two different histories.
 inline constexpr std::string_view history_remedy =
-    "decide which history stays; stop the servers of the other one, move their data directories away, and start them empty. "
-    "If the history that stays has no majority, first run `faultline recover` on one of its servers";
+    "decide which history stays; stop the servers of the other one, move their data directories "
+    "away, and start them empty. If the history that stays has no majority, first run `faultline "
+    "recover` on one of its servers";
 
 class OtherHistories {
  public:

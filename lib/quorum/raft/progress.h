@@ -1,6 +1,7 @@
 // Progress holds what a leader knows about another node, and what the leader may send next.
 //
-//   Probe         it is not known where the logs diverge: one append at a time, until one is accepted
+//   Probe         it is not known where the logs diverge: one append at a time, until one is
+//                 accepted
 //   Replicate     known: appends follow each other without waiting, up to a window
 //   Transferring  the log has no longer what the node needs: it gets a snapshot, chunk by chunk
 #pragma once
@@ -25,16 +26,16 @@ struct Replicate {
 struct Transferring {
   SnapshotMeta snapshot;
   std::uint64_t offset = 0;  // The offset of the chunk that is next or in flight.
-  bool asked = false;  // True while the chunk is in flight.
+  bool asked = false;        // True while the chunk is in flight.
   Time asked_at{};
   int unanswered = 0;  // The number of times that the chunk was sent without a response.
 };
 
 struct Progress {
   Index match;  // The node's log is durable and matches the leader's log up to this index.
-  Index next;  // The index of the next entry to send. It is always greater than `match`.
+  Index next;   // The index of the next entry to send. It is always greater than `match`.
   Index commit_sent;
-  Time heard{};  // The time of the node's last response in this term.
+  Time heard{};             // The time of the node's last response in this term.
   bool votes_only = false;  // This flag is copied from the node's last response.
   std::uint64_t read_round = 0;
   /// The read round that began when the node was first asked to become a voter, or 0 if it was not

@@ -33,18 +33,22 @@ void Core::finish_read_round(Leader& leader) {
   if (leader.reads.in_round.empty()) return;
   std::size_t responded = 0;
   for (const Voter& voter : voters()) {
-    const bool confirmed = voter.key == self_ || leader.peers.at(voter.key).read_round >= leader.read_round;
+    const bool confirmed =
+        voter.key == self_ || leader.peers.at(voter.key).read_round >= leader.read_round;
     responded += confirmed ? 1 : 0;
   }
   if (responded < voters().majority()) return;
-  for (const std::uint64_t id : leader.reads.in_round) effects_.reads.push_back({.id = id, .index = leader.reads.index});
+  for (const std::uint64_t id : leader.reads.in_round)
+    effects_.reads.push_back({.id = id, .index = leader.reads.index});
   leader.reads.in_round.clear();
   begin_read_round(leader);
 }
 
 void Core::refuse_reads(const PendingReads& reads) {
-  for (const std::uint64_t id : reads.in_round) effects_.reads.push_back({.id = id, .index = std::nullopt});
-  for (const std::uint64_t id : reads.waiting) effects_.reads.push_back({.id = id, .index = std::nullopt});
+  for (const std::uint64_t id : reads.in_round)
+    effects_.reads.push_back({.id = id, .index = std::nullopt});
+  for (const std::uint64_t id : reads.waiting)
+    effects_.reads.push_back({.id = id, .index = std::nullopt});
 }
 
 }  // namespace faultline::raft

@@ -1,9 +1,10 @@
 // Implements the leader's side of section 5.3 of the paper, which decides what to send to each node
 // next.
 //
-// One function decides in all cases: send_to(news) after every event that may allow something to be sent, send_to(heartbeat) when
-// a node must hear that the leader is alive. A heartbeat names the last entry that was sent. If the receiver does not have it,
-// entries were lost: the response says so, and the leader probes again.
+// One function decides in all cases: send_to(news) after every event that may allow something to be
+// sent, send_to(heartbeat) when a node must hear that the leader is alive. A heartbeat names the
+// last entry that was sent. If the receiver does not have it, entries were lost: the response says
+// so, and the leader probes again.
 #include <algorithm>
 
 #include "base/check.h"
@@ -53,7 +54,8 @@ void Core::replicate(const ReplicaKey& key, Progress& peer, Replicate& state, Se
   }
   // A new commit index gets its own message, because brokers wait for it.
   const bool silent_commit = peer.commit_sent < commit_;
-  if (!spoke && (what == Send::heartbeat || silent_commit)) send_append(key, peer, before(peer.next));
+  if (!spoke && (what == Send::heartbeat || silent_commit))
+    send_append(key, peer, before(peer.next));
 }
 
 /// Sends as many entries as fit, from peer.next up to `last`. Returns the last index that was sent.
@@ -87,7 +89,8 @@ Progress* Core::heard_from(const ReplicaKey& peer, std::uint64_t read_round) {
 /// log has advanced meanwhile, the node needs a newer snapshot.
 bool Core::knows_enough(const Progress& peer, Index received) const {
   const auto* transferring = std::get_if<Transferring>(&peer.state);
-  return transferring == nullptr || received >= std::min(log_.base().index, transferring->snapshot.last.index);
+  return transferring == nullptr ||
+         received >= std::min(log_.base().index, transferring->snapshot.last.index);
 }
 
 void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
@@ -100,7 +103,8 @@ void Core::on(const ReplicaKey& from, const AppendAccepted& reply) {
   peer->next = std::max(peer->next, next_after(peer->match));
 
   if (auto* replicating = std::get_if<Replicate>(&peer->state)) {
-    while (!replicating->inflight.empty() && replicating->inflight.front() <= reply.received) replicating->inflight.pop_front();
+    while (!replicating->inflight.empty() && replicating->inflight.front() <= reply.received)
+      replicating->inflight.pop_front();
     peer->next = std::max(peer->next, next_after(reply.received));
   } else if (knows_enough(*peer, reply.received)) {
     peer->state = Replicate();
@@ -134,11 +138,12 @@ void Core::on(const ReplicaKey& from, const AppendRejected& reply) {
 
   const bool probing = std::holds_alternative<Probe>(peer->state);
   // A response is late if its probe has ended, or if its entries have been acknowledged since.
-  const bool late =
-      reply.previous <= peer->match || reply.previous >= peer->next || (probing && reply.previous != before(peer->next));
+  const bool late = reply.previous <= peer->match || reply.previous >= peer->next ||
+                    (probing && reply.previous != before(peer->next));
   if (!late && !std::holds_alternative<Transferring>(peer->state)) {
     const Position bound{reply.hint.term, std::min(reply.hint.index, before(reply.previous))};
-    const Index common = bound.index < log_.base().index ? bound.index : log_.last_not_after(bound).index;
+    const Index common =
+        bound.index < log_.base().index ? bound.index : log_.last_not_after(bound).index;
     peer->next = next_after(std::max(peer->match, common));
     peer->state = Probe();
     send_to(from, *peer, Send::news);
@@ -158,7 +163,8 @@ void Core::on(const ReplicaKey& from, const Observe& observe) {
   Progress& peer = it->second;
   if (added || !voters().contains(from)) peer.heard = now_;
   if (!std::holds_alternative<Transferring>(peer.state)) {
-    peer.next = std::max(next_after(peer.match), next_after(std::min(observe.last.index, log_.last().index)));
+    peer.next = std::max(next_after(peer.match),
+                         next_after(std::min(observe.last.index, log_.last().index)));
     peer.state = Probe();
   }
   send_to(from, peer, Send::heartbeat);

@@ -16,19 +16,25 @@ namespace faultline::raft {
 
 /// Follows a leader, or waits for one. An observer is always a follower.
 struct Follower {
-  std::optional<ReplicaKey> leader;  // The leader of this term, known once a message from it has arrived.
+  /// The leader of this term, known once a message from it has arrived.
+  std::optional<ReplicaKey> leader;
   Time heard{};  // The arrival time of the leader's last message.
-  Time deadline{};  // If the leader is silent until this time, a voter stands for election, and an observer asks who the leader is.
-  Index received;  // The log matches the leader's log up to this index.
+  /// If the leader is silent until this time, a voter stands for election, and an observer asks who
+  /// the leader is.
+  Time deadline{};
+  Index received;      // The log matches the leader's log up to this index.
   Index acknowledged;  // The durable index in the last response to the leader.
-  bool must_respond = false;  // True while the response to an append waits for the term to become durable.
-  std::uint64_t read_round = 0;  // The read round of the last append.
+  /// True while the response to an append waits for the term to become durable.
+  bool must_respond = false;
+  std::uint64_t read_round = 0;            // The read round of the last append.
   std::optional<ReplicaKey> pending_vote;  // A vote that was granted but is not durable yet.
 };
 
 struct Candidate {
   VoteKind kind = VoteKind::pre;
-  bool asked = false;  // True once votes were requested. Real votes are requested only after the candidate's own vote is durable.
+  /// True once votes were requested. Real votes are requested only after the candidate's own vote
+  /// is durable.
+  bool asked = false;
   std::set<ReplicaKey> granted;
   Time deadline{};
 };
@@ -36,7 +42,7 @@ struct Candidate {
 struct Transfer {
   ReplicaKey target;
   bool told = false;  // True once TimeoutNow was sent.
-  Time deadline{};  // After this time, the transfer has failed and the leader resumes its work.
+  Time deadline{};    // After this time, the transfer has failed and the leader resumes its work.
 };
 
 /// The reads that are waiting. Only one round runs at a time, and reads that arrive meanwhile share

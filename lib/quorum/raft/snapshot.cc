@@ -25,7 +25,10 @@ SnapshotMeta Core::describe_snapshot(Index index, std::uint64_t size_bytes) cons
   const Position last{*term, index};
   // A snapshot that is written again must keep its earlier description.
   Lineage lineage = last == snapshot_.last ? snapshot_.lineage : lineage_up_to(*lineage_, last);
-  return {.last = last, .voters = voters_.at(index), .size_bytes = size_bytes, .lineage = std::move(lineage)};
+  return {.last = last,
+          .voters = voters_.at(index),
+          .size_bytes = size_bytes,
+          .lineage = std::move(lineage)};
 }
 
 /// A snapshot is ignored if a newer one was installed meanwhile.
@@ -46,7 +49,8 @@ std::vector<Position> Core::snapshots_in_transfer() const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return result;
   for (const auto& [key, peer] : leader->peers) {
-    if (const auto* state = std::get_if<Transferring>(&peer.state)) result.push_back(state->snapshot.last);
+    if (const auto* state = std::get_if<Transferring>(&peer.state))
+      result.push_back(state->snapshot.last);
   }
   return result;
 }
@@ -61,9 +65,12 @@ void Core::begin_transfer_of_snapshot(Progress& peer) {
 void Core::transfer_snapshot(const ReplicaKey& key, Transferring& state, Send what) {
   // The timeout grows with each attempt, because on a slow link repeated chunks delay the next
   // chunk.
-  const Duration timeout = config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
-  const bool lost = state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, timeout);
-  if (lost && ++state.unanswered >= tries_of_a_chunk && snapshot_.last.index > state.snapshot.last.index) {
+  const Duration timeout =
+      config_.election_timeout * (1 + std::min(state.unanswered, tries_of_a_chunk));
+  const bool lost =
+      state.asked && what == Send::heartbeat && now_ >= after(state.asked_at, timeout);
+  if (lost && ++state.unanswered >= tries_of_a_chunk &&
+      snapshot_.last.index > state.snapshot.last.index) {
     // This node's copy of the old snapshot may be unreadable. The receiver would then wait for as
     // long as this node is the leader.
     state = Transferring();
@@ -82,9 +89,12 @@ void Core::send_chunk(const ReplicaKey& key, Transferring& state) {
   state.asked = true;
   state.asked_at = now_;
   const std::uint64_t rest = state.snapshot.size_bytes - state.offset;
-  const std::size_t size = rest < config_.snapshot_chunk_bytes ? static_cast<std::size_t>(rest) : config_.snapshot_chunk_bytes;
-  SnapshotChunk chunk{
-      .snapshot = state.snapshot, .offset = state.offset, .data = {}, .read_round = std::get<Leader>(role_).read_round};
+  const std::size_t size = rest < config_.snapshot_chunk_bytes ? static_cast<std::size_t>(rest)
+                                                               : config_.snapshot_chunk_bytes;
+  SnapshotChunk chunk{.snapshot = state.snapshot,
+                      .offset = state.offset,
+                      .data = {},
+                      .read_round = std::get<Leader>(role_).read_round};
   effects_.chunks.push_back({Message{self_, key, term(), std::move(chunk)}, size});
 }
 
@@ -92,7 +102,8 @@ void Core::on(const ReplicaKey& from, const SnapshotProgress& progress) {
   Progress* peer = heard_from(from, progress.read_round);
   if (peer == nullptr) return;
   auto* state = std::get_if<Transferring>(&peer->state);
-  if (state != nullptr && state->snapshot.last == progress.snapshot && progress.received_bytes <= state->snapshot.size_bytes) {
+  if (state != nullptr && state->snapshot.last == progress.snapshot &&
+      progress.received_bytes <= state->snapshot.size_bytes) {
     // A duplicate response must not put two chunks in flight. The offset moves backwards only to 0,
     // after the receiver has restarted.
     const bool lost = progress.received_bytes == 0 && state->offset > 0;
@@ -118,20 +129,25 @@ void Core::on(const ReplicaKey& from, SnapshotChunk& chunk) {
   }
 
   const bool known = incoming_ && incoming_->from == from && incoming_->snapshot == snapshot;
-  if (!known && chunk.offset == 0) incoming_ = Incoming{.from = from, .snapshot = snapshot, .received_bytes = 0};
+  if (!known && chunk.offset == 0)
+    incoming_ = Incoming{.from = from, .snapshot = snapshot, .received_bytes = 0};
   std::uint64_t received = known ? incoming_->received_bytes : 0;
   const bool expected = (known || chunk.offset == 0) && chunk.offset == received;
   if (expected && chunk.data.size() <= snapshot.size_bytes - received) {
     received += chunk.data.size();
     incoming_->received_bytes = received;
-    effects_.writes.chunk = ChunkWrite{.snapshot = snapshot, .offset = chunk.offset, .data = std::move(chunk.data)};
+    effects_.writes.chunk =
+        ChunkWrite{.snapshot = snapshot, .offset = chunk.offset, .data = std::move(chunk.data)};
     if (received == snapshot.size_bytes) return install(snapshot);
   }
 
-  send(from, SnapshotProgress{.snapshot = snapshot.last, .received_bytes = received, .read_round = follower->read_round});
+  send(from, SnapshotProgress{.snapshot = snapshot.last,
+                              .received_bytes = received,
+                              .read_round = follower->read_round});
 }
 
-/// Section 7: a log that has the snapshot's last entry keeps the entries after it. Any other log is replaced.
+/// Section 7: a log that has the snapshot's last entry keeps the entries after it. Any other log is
+/// replaced.
 void Core::install(const SnapshotMeta& snapshot) {
   const Position last = snapshot.last;
   const bool keep_log = log_.has(last);

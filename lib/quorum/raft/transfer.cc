@@ -12,15 +12,19 @@ void Core::on(const TransferLeadership& transfer) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return outcome(Rejection::not_leader);
   if (leader->transfer) return outcome(Rejection::transferring);
-  const std::optional<ReplicaKey> target = transfer.target ? transfer.target : successor(*leader, transfer.leaving);
-  if (!target || *target == self_ || !voters().contains(*target)) return outcome(Rejection::not_a_voter);
-  leader->transfer = Transfer{.target = *target, .told = false, .deadline = after(now_, config_.election_timeout)};
+  const std::optional<ReplicaKey> target =
+      transfer.target ? transfer.target : successor(*leader, transfer.leaving);
+  if (!target || *target == self_ || !voters().contains(*target))
+    return outcome(Rejection::not_a_voter);
+  leader->transfer =
+      Transfer{.target = *target, .told = false, .deadline = after(now_, config_.election_timeout)};
   outcome(Rejection::none);
   drive_transfer(*leader);
 }
 
 void Core::drive_transfer(Leader& leader) {
-  if (!leader.transfer || leader.transfer->told || !leader.peers.contains(leader.transfer->target)) return;
+  if (!leader.transfer || leader.transfer->told || !leader.peers.contains(leader.transfer->target))
+    return;
   if (leader.peers.at(leader.transfer->target).match < log_.last().index) return;
   leader.transfer->told = true;
   send(leader.transfer->target, TimeoutNow());
@@ -29,7 +33,8 @@ void Core::drive_transfer(Leader& leader) {
 /// Returns the voter with the longest matching log among those that are not leaving and may lead.
 /// Ties go to the voter that responded last, because in an idle cluster a dead voter's log is as
 /// long as the others.
-std::optional<ReplicaKey> Core::successor(const Leader& leader, const std::set<NodeId>& leaving) const {
+std::optional<ReplicaKey> Core::successor(const Leader& leader,
+                                          const std::set<NodeId>& leaving) const {
   std::optional<ReplicaKey> best;
   std::pair<Index, Time> most;
   for (const Voter& voter : voters()) {

@@ -12,7 +12,8 @@ namespace faultline::raft {
 
 namespace {
 
-constexpr std::size_t entry_overhead_bytes = 32;  // The approximate encoded size of an entry's term, index, kind and lengths.
+// The approximate encoded size of an entry's term, index, kind and lengths.
+constexpr std::size_t entry_overhead_bytes = 32;
 constexpr std::size_t voter_bytes = 64;  // The approximate size of a key and an endpoint.
 
 }  // namespace
@@ -29,7 +30,8 @@ const Voter* VoterSet::find(const ReplicaKey& key) const {
 }
 
 const Voter* VoterSet::find(NodeId node) const {
-  const auto it = std::ranges::find_if(voters_, [&](const Voter& voter) { return voter.key.node == node; });
+  const auto it =
+      std::ranges::find_if(voters_, [&](const Voter& voter) { return voter.key.node == node; });
   return it == voters_.end() ? nullptr : &*it;
 }
 
@@ -47,8 +49,10 @@ VoterSet VoterSet::without(const ReplicaKey& key) const {
 }
 
 std::size_t Entry::size_bytes() const {
-  if (const auto* command = std::get_if<Command>(&body)) return entry_overhead_bytes + command->data.size();
-  if (const auto* changed = std::get_if<VotersChanged>(&body)) return entry_overhead_bytes + changed->voters.size() * voter_bytes;
+  if (const auto* command = std::get_if<Command>(&body))
+    return entry_overhead_bytes + command->data.size();
+  if (const auto* changed = std::get_if<VotersChanged>(&body))
+    return entry_overhead_bytes + changed->voters.size() * voter_bytes;
   return entry_overhead_bytes;
 }
 
@@ -57,6 +61,8 @@ std::string to_string(const ReplicaKey& key) {
   return fmt::format("{}/{:x}{:x}", key.node.value(), key.directory.high, key.directory.low);
 }
 
-std::string to_string(const Position& position) { return fmt::format("{}.{}", position.term.value(), position.index.value()); }
+std::string to_string(const Position& position) {
+  return fmt::format("{}.{}", position.term.value(), position.index.value());
+}
 
 }  // namespace faultline::raft

@@ -1,8 +1,8 @@
 // The basic types of the quorum: voters, positions in the log, entries.
 //
-// A voter is a node *and* the directory that holds its promises (KIP-853): the same node with an empty disk has made none of
-// them, and counts as another voter. Indexes start at 1 as in the paper; position 0 is before the first entry and matches in
-// every log.
+// A voter is a node *and* the directory that holds its promises (KIP-853): the same node with an
+// empty disk has made none of them, and counts as another voter. Indexes start at 1 as in the
+// paper; position 0 is before the first entry and matches in every log.
 #pragma once
 
 #include <algorithm>
@@ -32,7 +32,8 @@ constexpr Index before(Index index) { return index + -1; }
 /// Returns the index after `index`.
 constexpr Index next_after(Index index) { return index + 1; }
 
-/// A random identifier that a directory gets when it is formatted. All zero: not known, any directory is meant.
+/// A random identifier that a directory gets when it is formatted. All zero: not known, any
+/// directory is meant.
 struct DirectoryId {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
@@ -55,13 +56,15 @@ struct Position {
   Term term;
   Index index;
 
-  /// The order of section 5.4.1 of the paper: the log that ends in the later term is more up-to-date, then the longer one.
+  /// The order of section 5.4.1 of the paper: the log that ends in the later term is more
+  /// up-to-date, then the longer one.
   constexpr auto operator<=>(const Position&) const = default;
 };
 
 struct Voter {
   ReplicaKey key;
-  std::string endpoint;  // The "host:port" of the voter's quorum listener. The core only passes this value on.
+  /// The "host:port" of the voter's quorum listener. The core only passes this value on.
+  std::string endpoint;
 
   bool operator==(const Voter&) const = default;
 };
@@ -80,7 +83,8 @@ class VoterSet {
   bool empty() const { return voters_.empty(); }
   /// Returns the smallest number of voters that is more than half.
   std::size_t majority() const { return voters_.size() / 2 + 1; }
-  /// The greatest value that a majority of the voters has reached. `value_of(voter)` is a voter's value.
+  /// The greatest value that a majority of the voters has reached. `value_of(voter)` is a voter's
+  /// value.
   template <class ValueOf>
   auto reached_by_majority(ValueOf value_of) const {
     std::vector<std::invoke_result_t<ValueOf, const Voter&>> values;
@@ -117,13 +121,18 @@ struct Incarnation {
   static constexpr std::uint64_t mark = 0x696e6361;           // "inca"
   static constexpr std::uint64_t recovery_mark = 0x7265636f;  // "reco"
   /// Builds an incarnation from 96 of these random bits.
-  static constexpr Incarnation of(std::uint64_t high, std::uint64_t low) { return {mark << 32 | high >> 32, low}; }
+  static constexpr Incarnation of(std::uint64_t high, std::uint64_t low) {
+    return {mark << 32 | high >> 32, low};
+  }
 
   constexpr bool known() const { return high != 0 || low != 0; }
   constexpr bool is_random() const { return high >> 32 == mark || is_of_recovery(); }
-  /// Whether an operator has forced the term, and no election has begun it (Core::force_sole_voter()).
+  /// Whether an operator has forced the term, and no election has begun it
+  /// (Core::force_sole_voter()).
   constexpr bool is_of_recovery() const { return high >> 32 == recovery_mark; }
-  constexpr Incarnation as_recovery() const { return {recovery_mark << 32 | (high & 0xffffffff), low}; }
+  constexpr Incarnation as_recovery() const {
+    return {recovery_mark << 32 | (high & 0xffffffff), low};
+  }
   constexpr auto operator<=>(const Incarnation&) const = default;
 };
 
@@ -135,7 +144,8 @@ struct TermStart {
   bool operator==(const TermStart&) const = default;
 };
 
-/// The terms of a log, also of the part that a snapshot has replaced. history.h says how they identify a history.
+/// The terms of a log, also of the part that a snapshot has replaced. history.h says how they
+/// identify a history.
 struct Lineage {
   /// The leader of the first committed term. It is unknown if an older version founded the quorum.
   Incarnation founder;
@@ -144,14 +154,16 @@ struct Lineage {
   bool operator==(const Lineage&) const = default;
 };
 
-/// The first entry of every term: a leader commits it to learn what else is committed (section 8 of the paper).
+/// The first entry of every term: a leader commits it to learn what else is committed (section 8 of
+/// the paper).
 struct NewLeader {
   NodeId node;
   Incarnation incarnation;
   bool operator==(const NewLeader&) const = default;
 };
 
-/// A command for the state machine. It is atomic: snapshots and reads see all of an entry or nothing.
+/// A command for the state machine. It is atomic: snapshots and reads see all of an entry or
+/// nothing.
 struct Command {
   Slice data;
 };
@@ -198,12 +210,14 @@ struct SnapshotMeta {
   Position last;
   VoterSet voters;
   std::uint64_t size_bytes = 0;
-  Lineage lineage{};  // The lineage up to `last`. It is empty if an older version wrote the snapshot.
+  /// The lineage up to `last`. It is empty if an older version wrote the snapshot.
+  Lineage lineage{};
 
   bool operator==(const SnapshotMeta&) const = default;
 };
 
-/// "3", or "3/9f1c…" when the directory is known; "4.17" for term 4, index 17: the notation of tests and traces.
+/// "3", or "3/9f1c…" when the directory is known; "4.17" for term 4, index 17: the notation of
+/// tests and traces.
 std::string to_string(const ReplicaKey& key);
 std::string to_string(const Position& position);
 

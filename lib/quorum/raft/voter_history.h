@@ -1,5 +1,6 @@
-// VoterHistory: which voters are in force from which entry on. A change counts from the entry that holds it, committed or not
-// (thesis 4.1); when that entry is truncated, the set before it is in force again.
+// VoterHistory: which voters are in force from which entry on. A change counts from the entry that
+// holds it, committed or not (thesis 4.1); when that entry is truncated, the set before it is in
+// force again.
 #pragma once
 
 #include <vector>

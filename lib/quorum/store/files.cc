@@ -19,7 +19,8 @@ using codec::frame_length_bytes;
 
 constexpr std::size_t crc_bytes = 4;
 constexpr std::size_t record_head_bytes = crc_bytes + frame_length_bytes;
-constexpr std::size_t sector_bytes = 512;  // A disk writes a sector completely or not at all. Larger sectors are multiples of this size.
+// A disk writes a sector completely or not at all. Larger sectors are multiples of this size.
+constexpr std::size_t sector_bytes = 512;
 
 /// A record stores this value in the append's read round field. The field is near the end, so a
 /// complete record ends in at most one zero byte.
@@ -51,7 +52,8 @@ Result<std::size_t> sealed_size(const Slice& bytes) {
 Result<std::pair<raft::MessageBody, std::size_t>> unsealed(const Slice& bytes) {
   const std::size_t size = TRY(sealed_size(bytes));
   const Slice frame = bytes.part(crc_bytes, size - crc_bytes);
-  if (load_be<std::uint32_t>(bytes.data()) != crc32c(frame.bytes())) return Error(Errc::corrupt, "a record's checksum is wrong");
+  if (load_be<std::uint32_t>(bytes.data()) != crc32c(frame.bytes()))
+    return Error(Errc::corrupt, "a record's checksum is wrong");
   Result<ClusterMessage> message = decode_message(frame.from(frame_length_bytes));
   if (!message) return Error(Errc::corrupt, message.error().detail);
   return std::pair(std::move(message->message.body), size);
@@ -85,13 +87,16 @@ bool was_durable(const Slice& file, std::size_t from, raft::Index index) {
 
 std::int64_t as_signed(std::uint64_t bits) { return static_cast<std::int64_t>(bits); }
 
-bool is_term(std::int64_t number) { return number >= 0 && number <= std::numeric_limits<std::int32_t>::max(); }
+bool is_term(std::int64_t number) {
+  return number >= 0 && number <= std::numeric_limits<std::int32_t>::max();
+}
 
 std::string lines_of(const raft::HardState& state) {
   std::string text = fmt::format("term {}\n", state.term.value());
   if (state.vote) {
-    text += fmt::format("vote {} {} {}\n", state.vote->node.value(), as_signed(state.vote->directory.high),
-                        as_signed(state.vote->directory.low));
+    text +=
+        fmt::format("vote {} {} {}\n", state.vote->node.value(),
+                    as_signed(state.vote->directory.high), as_signed(state.vote->directory.low));
   }
   return text;
 }
@@ -106,8 +111,9 @@ Result<raft::HardState> hard_state_in(const codec::CheckpointLines& lines) {
       state.term = raft::Term(static_cast<std::int32_t>(numbers[0]));
       has_term = true;
     } else if (line.key == "vote" && numbers.size() == 3) {
-      state.vote = raft::ReplicaKey{raft::NodeId(static_cast<std::int32_t>(numbers[0])),
-                                    {static_cast<std::uint64_t>(numbers[1]), static_cast<std::uint64_t>(numbers[2])}};
+      state.vote = raft::ReplicaKey{
+          raft::NodeId(static_cast<std::int32_t>(numbers[0])),
+          {static_cast<std::uint64_t>(numbers[1]), static_cast<std::uint64_t>(numbers[2])}};
     } else {
       return Error(Errc::corrupt, "vote: unknown line " + line.key);
     }
@@ -122,21 +128,27 @@ raft::KnownCommit commit_in(std::string_view file) {
   const std::size_t separator = file.find('\0');
   if (separator == std::string_view::npos) return {};
   const std::string_view text = file.substr(separator + 1);
-  const Result<codec::CheckpointLines> lines = codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0'))));
+  const Result<codec::CheckpointLines> lines =
+      codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0'))));
   if (!lines || lines->empty() || lines->front().key != "commit") return {};
 
   const std::vector<std::int64_t>& numbers = lines->front().numbers;
   if (numbers.size() != 3 || !is_term(numbers[0]) || !is_term(numbers[2])) return {};
-  const auto term = [](std::int64_t number) { return raft::Term(static_cast<std::int32_t>(number)); };
-  return {.at = {term(numbers[0]), raft::Index(numbers[1])}, .term = std::min(term(numbers[2]), raft::KnownCommit::any_term)};
+  const auto term = [](std::int64_t number) {
+    return raft::Term(static_cast<std::int32_t>(number));
+  };
+  return {.at = {term(numbers[0]), raft::Index(numbers[1])},
+          .term = std::min(term(numbers[2]), raft::KnownCommit::any_term)};
 }
 
 }  // namespace
 
 Slice encode_record(const raft::ReplicaKey& self, raft::Term term, const LogRecord& record) {
   return sealed(self, term,
-                raft::AppendRequest{
-                    .previous = record.previous, .entries = record.entries, .commit = record.durable, .read_round = end_mark});
+                raft::AppendRequest{.previous = record.previous,
+                                    .entries = record.entries,
+                                    .commit = record.durable,
+                                    .read_round = end_mark});
 }
 
 Result<DecodedRecord> decode_record(const Slice& bytes) {
@@ -157,8 +169,8 @@ Result<DecodedLog> decode_log(const Slice& file) {
       // The first record was in the file, and durable, before the file got its name.
       const bool written = first || decoded || was_whole(file, log.end_bytes);
       if (written || was_durable(file, log.end_bytes, raft::next_after(end.index))) {
-        return Error(Errc::corrupt,
-                     fmt::format("the log is damaged after entry {}, at byte {}", end.index.value(), log.end_bytes));
+        return Error(Errc::corrupt, fmt::format("the log is damaged after entry {}, at byte {}",
+                                                end.index.value(), log.end_bytes));
       }
       break;
     }
@@ -171,42 +183,51 @@ Result<DecodedLog> decode_log(const Slice& file) {
     log.end_bytes += decoded->size_bytes;
   }
 
-  if (log.records.empty()) return Error(Errc::corrupt, "the log is empty, and was not when it got its name");
+  if (log.records.empty())
+    return Error(Errc::corrupt, "the log is empty, and was not when it got its name");
   return log;
 }
 
 Slice encode_vote(const raft::HardState& state) { return codec::seal_checkpoint(lines_of(state)); }
 
-Result<raft::HardState> decode_vote(Bytes file) { return hard_state_in(TRY(codec::open_checkpoint(file))); }
+Result<raft::HardState> decode_vote(Bytes file) {
+  return hard_state_in(TRY(codec::open_checkpoint(file)));
+}
 
 Slice encode_promises(const Promises& promises) {
   const raft::Position& end = promises.log_end;
-  const std::string lines = lines_of(promises.hard_state) + fmt::format("log-end {} {}\n", end.term.value(), end.index.value());
+  const std::string lines = lines_of(promises.hard_state) +
+                            fmt::format("log-end {} {}\n", end.term.value(), end.index.value());
   std::string sector(as_text(codec::seal_checkpoint(lines)));
 
   // Older versions stop reading at the first zero byte.
   const raft::KnownCommit& commit = promises.commit;
   sector += '\0';
-  sector += as_text(codec::seal_checkpoint(
-      fmt::format("commit {} {} {}\n", commit.at.term.value(), commit.at.index.value(), commit.term.value())));
+  sector += as_text(codec::seal_checkpoint(fmt::format(
+      "commit {} {} {}\n", commit.at.term.value(), commit.at.index.value(), commit.term.value())));
   sector.resize(sector_bytes, '\0');
   return Slice::copy_of(sector);
 }
 
 Result<Promises> decode_promises(Bytes file) {
   const std::string_view text = as_text(file);
-  codec::CheckpointLines lines = TRY(codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0')))));
-  if (lines.empty() || lines.back().key != "log-end") return Error(Errc::corrupt, "promises: no log end");
+  codec::CheckpointLines lines =
+      TRY(codec::open_checkpoint(as_bytes(text.substr(0, text.find('\0')))));
+  if (lines.empty() || lines.back().key != "log-end")
+    return Error(Errc::corrupt, "promises: no log end");
   const std::vector<std::int64_t> end = lines.back().numbers;
-  if (end.size() != 2 || !is_term(end[0]) || end[1] < 0) return Error(Errc::corrupt, "promises: no such log end");
+  if (end.size() != 2 || !is_term(end[0]) || end[1] < 0)
+    return Error(Errc::corrupt, "promises: no such log end");
   lines.pop_back();
   const raft::Position log_end{raft::Term(static_cast<std::int32_t>(end[0])), raft::Index(end[1])};
   return Promises{TRY(hard_state_in(lines)), log_end, commit_in(text)};
 }
 
-Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc) {
-  const Slice meta = sealed(self, snapshot.last.term,
-                            raft::SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = {}, .read_round = data_crc});
+Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot,
+                          std::uint32_t data_crc) {
+  const Slice meta = sealed(
+      self, snapshot.last.term,
+      raft::SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = {}, .read_round = data_crc});
   Buffer size(sizeof(std::uint32_t));
   store_be<std::uint32_t>(size.data(), static_cast<std::uint32_t>(meta.size()));
   const std::vector<Slice> pieces{meta, std::move(size).freeze()};
@@ -222,7 +243,8 @@ Result<raft::SnapshotMeta> decode_snapshot(const Slice& file) {
   const auto meta = unsealed(file.part(data.size(), meta_bytes));
   if (!meta) return Error(Errc::corrupt, "snapshot: " + meta.error().detail);
   const auto* chunk = std::get_if<raft::SnapshotChunk>(&meta->first);
-  const bool sizes_match = chunk != nullptr && meta->second == meta_bytes && chunk->snapshot.size_bytes == data.size();
+  const bool sizes_match =
+      chunk != nullptr && meta->second == meta_bytes && chunk->snapshot.size_bytes == data.size();
   if (!sizes_match || chunk->read_round != crc32c(data.bytes())) {
     return Error(Errc::corrupt, "snapshot: wrong size or checksum");
   }

@@ -1,8 +1,8 @@
 // These pure functions encode and decode a quorum's files: log records, the vote, the promises and
 // the snapshot trailer. The grammar is in docs/internals/formats/quorum-store.md.
 //
-// A record of the log has the entries that one step has appended, in the frame of an append message, so that it is read with the
-// same checks as a peer's messages.
+// A record of the log has the entries that one step has appended, in the frame of an append
+// message, so that it is read with the same checks as a peer's messages.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@ namespace faultline::quorum {
 
 struct LogRecord {
   raft::Position previous;
-  std::vector<raft::Entry> entries;  // A record without entries means that the log was empty and continues after `previous`.
+  /// A record without entries means that the log was empty and continues after `previous`.
+  std::vector<raft::Entry> entries;
   raft::Index durable;  // The last index that was durable when the record was written.
 };
 
@@ -34,9 +35,11 @@ struct DecodedRecord {
 Result<DecodedRecord> decode_record(const Slice& bytes);
 
 struct DecodedLog {
-  raft::Position base;  // The position just before the first entry. A snapshot must cover this position.
+  /// The position just before the first entry. A snapshot must cover this position.
+  raft::Position base;
   std::vector<raft::Entry> entries;
-  std::vector<std::pair<std::size_t, raft::Index>> records;  // The byte offset and the last entry index of each record.
+  /// The byte offset and the last entry index of each record.
+  std::vector<std::pair<std::size_t, raft::Index>> records;
   std::size_t end_bytes = 0;  // Any bytes after this offset are a torn write.
 };
 
@@ -53,7 +56,8 @@ Result<raft::HardState> decode_vote(Bytes file);
 struct Promises {
   raft::HardState hard_state;
   raft::Position log_end;
-  raft::KnownCommit commit{};  // The commit is not a promise. It may be older than the commit that the node has reported.
+  /// The commit is not a promise. It may be older than the commit that the node has reported.
+  raft::KnownCommit commit{};
 
   bool operator==(const Promises&) const = default;
 };
@@ -64,7 +68,8 @@ Slice encode_promises(const Promises& promises);
 Result<Promises> decode_promises(Bytes file);
 
 /// Encodes the trailer that follows the data in a snapshot file.
-Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot, std::uint32_t data_crc);
+Slice encode_snapshot_end(const raft::ReplicaKey& self, const raft::SnapshotMeta& snapshot,
+                          std::uint32_t data_crc);
 /// Checks a whole snapshot file. Errors: corrupt.
 Result<raft::SnapshotMeta> decode_snapshot(const Slice& file);
 

@@ -20,7 +20,8 @@ constexpr std::size_t index_digits = 20;
 constexpr std::size_t term_digits = 10;
 
 std::optional<raft::Position> position_in(std::string_view name) {
-  if (name.size() != snapshot_prefix.size() + index_digits + 1 + term_digits || !name.starts_with(snapshot_prefix))
+  if (name.size() != snapshot_prefix.size() + index_digits + 1 + term_digits ||
+      !name.starts_with(snapshot_prefix))
     return std::nullopt;
   name.remove_prefix(snapshot_prefix.size());
   std::int64_t index = 0;
@@ -36,11 +37,14 @@ std::optional<raft::Position> position_in(std::string_view name) {
 
 }  // namespace
 
-Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first, const Slice& snapshot) {
+Result<> Store::format(Env& env, const StoreOptions& options, const raft::Recovered& first,
+                       const Slice& snapshot) {
   const Time deadline = after(env.clock.now(), options.io_timeout);
   TRY(create_directories(env.disk, options.directory, deadline));
   if (env.disk.open(options.directory + "/promises", OpenMode::read, deadline))
-    return Error(Errc::corrupt, "a node has run on this directory, but its identity is gone; restore it, or empty the directory");
+    return Error(Errc::corrupt,
+                 "a node has run on this directory, but its identity is gone; restore it, or empty "
+                 "the directory");
   const raft::Term term = first.entries.empty() ? raft::Term() : first.entries.back().at.term;
   const Slice log = encode_record(options.self, term, {first.snapshot.last, first.entries, {}});
   if (!snapshot.empty()) {
@@ -91,7 +95,9 @@ Result<std::optional<Promises>> Store::read_promises() {
   if (promises) return std::optional(*promises);
   if (!content_is_lost(promises.error())) return promises.error();
   if (promises.error() != Errc::not_found)
-    env_.trace.emit(file_damaged, {{"file", "promises"}, {"detail", to_string(promises.error())}, {"remedy", "written again"}});
+    env_.trace.emit(file_damaged, {{"file", "promises"},
+                                   {"detail", to_string(promises.error())},
+                                   {"remedy", "written again"}});
   return std::optional<Promises>();
 }
 
@@ -100,26 +106,33 @@ Result<raft::HardState> Store::recover_vote(const std::optional<Promises>& promi
   Result<raft::HardState> vote = file ? decode_vote(*file) : file.error();
   if (vote) return vote;
   if (promises && content_is_lost(vote.error())) {
-    env_.trace.emit(file_damaged, {{"file", "vote"}, {"detail", to_string(vote.error())}, {"remedy", "restored from its copy"}});
+    env_.trace.emit(file_damaged, {{"file", "vote"},
+                                   {"detail", to_string(vote.error())},
+                                   {"remedy", "restored from its copy"}});
     return promises->hard_state;
   }
-  const bool lost = vote.error() == Errc::not_found && env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
+  const bool lost = vote.error() == Errc::not_found &&
+                    env_.disk.open(path("log"), OpenMode::read, deadline()).has_value();
   return lost ? Error(Errc::corrupt, "the quorum's vote is gone") : vote.error();
 }
 
-/// Reads the newest snapshot and the log, and changes nothing on the disk. `log_file` is the log without its torn end.
+/// Reads the newest snapshot and the log, and changes nothing on the disk. `log_file` is the log
+/// without its torn end.
 Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, Slice& log_file) {
   const std::vector<raft::Position> snapshots = TRY(list_snapshots());
   if (!snapshots.empty()) {
     snapshot_file = TRY(read_file(snapshot_path(snapshots.back())));
     recovered.snapshot = TRY(decode_snapshot(snapshot_file));
-    if (recovered.snapshot.last != snapshots.back()) return Error(Errc::corrupt, "a snapshot under the name of another");
+    if (recovered.snapshot.last != snapshots.back())
+      return Error(Errc::corrupt, "a snapshot under the name of another");
   }
 
   const Result<Slice> file = read_file(path("log"));
   if (!file) {
-    const bool unfinished = recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
-    if (file.error() == Errc::not_found && !unfinished) return Error(Errc::corrupt, "the quorum's log is gone");
+    const bool unfinished =
+        recovered.hard_state == raft::HardState() && recovered.snapshot == raft::SnapshotMeta();
+    if (file.error() == Errc::not_found && !unfinished)
+      return Error(Errc::corrupt, "the quorum's log is gone");
     return file.error();
   }
 
@@ -127,7 +140,8 @@ Result<> Store::read_entries(raft::Recovered& recovered, Slice& snapshot_file, S
   // Entries leave the log only when the name of the snapshot that covers them is durable.
   if (log.base.index > recovered.snapshot.last.index) {
     return Error(Errc::corrupt,
-                 fmt::format("the log begins after entry {}, and there is no snapshot up to there", log.base.index.value()));
+                 fmt::format("the log begins after entry {}, and there is no snapshot up to there",
+                             log.base.index.value()));
   }
 
   log_file = file->part(0, log.end_bytes);
@@ -163,20 +177,26 @@ Result<raft::Recovered> Store::recover() {
   Slice log_file;
   if (const Result<> read = read_entries(recovered, snapshot_file, log_file); !read) {
     if (!promises || !options_.has_peers || !content_is_lost(read.error())) return read.error();
-    env_.trace.emit(file_damaged, {{"file", "log or snapshot"}, {"detail", to_string(read.error())}, {"remedy", "set aside"}});
+    env_.trace.emit(file_damaged, {{"file", "log or snapshot"},
+                                   {"detail", to_string(read.error())},
+                                   {"remedy", "set aside"}});
     TRY(set_entries_aside());
     recovered.snapshot = {};
     snapshot_file = {};
   }
   log_end_ = recovered.entries.empty() ? recovered.snapshot.last : recovered.entries.back().at;
   if (promises && std::max(log_end_, recovered.snapshot.last) < promises->log_end) {
-    const std::string loss = fmt::format("the quorum's log has lost its entries up to {}", promises->log_end.index.value());
-    if (!options_.has_peers) return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
-    env_.trace.emit(file_damaged, {{"file", "log"}, {"detail", loss}, {"remedy", "the leader sends them again"}});
+    const std::string loss = fmt::format("the quorum's log has lost its entries up to {}",
+                                         promises->log_end.index.value());
+    if (!options_.has_peers)
+      return Error(Errc::corrupt, loss + "; to go on without them, remove " + path("promises"));
+    env_.trace.emit(file_damaged,
+                    {{"file", "log"}, {"detail", loss}, {"remedy", "the leader sends them again"}});
     recovered.lost_end = lost_end_ = promises->log_end;
   }
 
-  if (!snapshot_file.empty()) TRY(replace_file(env_.disk, snapshot_path(recovered.snapshot.last), snapshot_file, deadline()));
+  if (!snapshot_file.empty())
+    TRY(replace_file(env_.disk, snapshot_path(recovered.snapshot.last), snapshot_file, deadline()));
   // If the log ends before the snapshot or contradicts it, the core's first writes reset the log.
   TRY(recovered.entries.empty() ? empty_log(log_end_) : replace_log(log_file));
   durable_ = log_end_.index;

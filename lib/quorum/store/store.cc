@@ -26,7 +26,9 @@ Result<> free_in_steps(File& file) {
   return {};
 }
 
-bool only_notes_commit(const raft::Writes& writes) { return writes.sequence == 0 && !writes.chunk && !writes.discard_to; }
+bool only_notes_commit(const raft::Writes& writes) {
+  return writes.sequence == 0 && !writes.chunk && !writes.discard_to;
+}
 
 }  // namespace
 
@@ -107,7 +109,8 @@ Result<> Store::promise(const Promises& promises) {
   TRY(promises_file_->write_at(0, pieces, deadline()));
   // If only the commit has changed, the file is not synced, because the next append would have to
   // wait for the sync.
-  const bool is_new_promise = promises.hard_state != promises_.hard_state || promises.log_end != promises_.log_end;
+  const bool is_new_promise =
+      promises.hard_state != promises_.hard_state || promises.log_end != promises_.log_end;
   if (is_new_promise) TRY(promises_file_->sync(deadline()));
   promises_ = promises;
   return {};
@@ -116,12 +119,14 @@ Result<> Store::promise(const Promises& promises) {
 /// The promised log end must never include entries that the log has dropped, and must still include
 /// the entries that the log keeps.
 Result<> Store::promise_no_more_than(const raft::Position& kept) {
-  return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_), promises_.commit});
+  return promise({promises_.hard_state, std::max(std::min(promises_.log_end, kept), lost_end_),
+                  promises_.commit});
 }
 
 Result<> Store::append(const raft::Writes& writes) {
   ENSURE(writes.append.front().at.index == raft::next_after(log_end_.index));
-  const std::vector<Slice> pieces{encode_record(options_.self, term_, {log_end_, writes.append, durable_})};
+  const std::vector<Slice> pieces{
+      encode_record(options_.self, term_, {log_end_, writes.append, durable_})};
   TRY(log_->write_at(log_bytes_, pieces, deadline()));
   log_end_ = writes.append.back().at;
   records_.emplace_back(log_bytes_, log_end_.index);
@@ -132,14 +137,17 @@ Result<> Store::append(const raft::Writes& writes) {
 /// Replaces the log file atomically. A file that is truncated in place could have any length after
 /// a power loss, with zeros in the middle, so a truncation would look like damage.
 Result<> Store::truncate_to(raft::Index index) {
-  const auto cut = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
+  const auto cut =
+      std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   if (cut == records_.end()) return {};
 
   const std::size_t at = cut->first;
   const Slice bytes = TRY(log_->read_at(0, log_bytes_, deadline()));
-  if (bytes.size() != log_bytes_) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
+  if (bytes.size() != log_bytes_)
+    return Error(Errc::io_error, "the quorum's log is shorter than what was written");
   Result<DecodedRecord> decoded = decode_record(bytes.from(at));
-  if (!decoded) return Error(Errc::corrupt, "the quorum's log is damaged: " + decoded.error().detail);
+  if (!decoded)
+    return Error(Errc::corrupt, "the quorum's log is damaged: " + decoded.error().detail);
 
   LogRecord& record = decoded->record;
   records_.erase(cut, records_.end());
@@ -161,10 +169,13 @@ Result<> Store::truncate_to(raft::Index index) {
 
 Result<> Store::prepare_discard(raft::Index index) {
   const std::size_t step = options_.piece_bytes * pieces_between_syncs;
-  const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
-  if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step) return {};
+  const auto first =
+      std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
+  if (copy_ || first == records_.end() || first->first == 0 || log_bytes_ < first->first + step)
+    return {};
 
-  LogCopy copy{path(fmt::format("log-after-{}.tmp", index.value())), nullptr, generation_, first->first, first->first};
+  LogCopy copy{path(fmt::format("log-after-{}.tmp", index.value())), nullptr, generation_,
+               first->first, first->first};
   // The copy stops at this limit, even if the log grows as fast as it is copied.
   const std::size_t limit = 2 * log_bytes_;
   const std::unique_ptr<File> log = TRY(env_.disk.open(path("log"), OpenMode::read, deadline()));
@@ -184,7 +195,8 @@ Result<> Store::prepare_discard(raft::Index index) {
 }
 
 Result<> Store::discard_to(raft::Index index) {
-  const auto first = std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
+  const auto first =
+      std::ranges::find_if(records_, [&](const auto& record) { return record.second > index; });
   const std::size_t gone = first == records_.end() ? log_bytes_ : first->first;
   std::optional<LogCopy> copy = std::exchange(copy_, std::nullopt);
   if (copy && (copy->generation != generation_ || copy->from != gone)) {
@@ -195,14 +207,16 @@ Result<> Store::discard_to(raft::Index index) {
   if (gone == 0) return {};
   const std::size_t from = copy ? copy->until : gone;
   const Slice rest = TRY(log_->read_at(from, log_bytes_ - from, deadline()));
-  if (rest.size() != log_bytes_ - from) return Error(Errc::io_error, "the quorum's log is shorter than what was written");
+  if (rest.size() != log_bytes_ - from)
+    return Error(Errc::io_error, "the quorum's log is shorter than what was written");
   TRY(copy ? replace_log(std::move(*copy), rest) : replace_log(rest));
   records_.erase(records_.begin(), first);
   for (auto& record : records_) record.first -= gone;
   return {};
 }
 
-/// The empty log still names the entry after which it continues. Otherwise a missing snapshot would not be noticed.
+/// The empty log still names the entry after which it continues. Otherwise a missing snapshot would
+/// not be noticed.
 Result<> Store::empty_log(raft::Position end) {
   TRY(replace_log(encode_record(options_.self, std::max(term_, end.term), {end, {}, end.index})));
   records_.assign(1, {0, end.index});
@@ -223,7 +237,8 @@ Result<> Store::replace_log(LogCopy copy, const Slice& rest) {
   // The old file is still open, so that the rename does not have to free its blocks.
   TRY(env_.disk.rename(copy.path, path("log"), deadline()));
   TRY(env_.disk.sync_dir(options_.directory, deadline()));
-  tasks_.spawn("quorum old log", [old = std::move(log_)] { static_cast<void>(free_in_steps(*old)); });
+  tasks_.spawn("quorum old log",
+               [old = std::move(log_)] { static_cast<void>(free_in_steps(*old)); });
   return reopen_log(copied + rest.size());
 }
 
@@ -269,7 +284,8 @@ Result<> Store::finish_snapshot(SnapshotDraft draft, const raft::SnapshotMeta& s
 
 Result<Slice> Store::read_snapshot(const raft::SnapshotMeta& snapshot) {
   const Slice file = TRY(read_file(snapshot_path(snapshot.last)));
-  if (TRY(decode_snapshot(file)) != snapshot) return Error(Errc::corrupt, "a snapshot under the name of another");
+  if (TRY(decode_snapshot(file)) != snapshot)
+    return Error(Errc::corrupt, "a snapshot under the name of another");
   return file.part(0, static_cast<std::size_t>(snapshot.size_bytes));
 }
 
@@ -278,7 +294,8 @@ Result<> Store::remove_snapshots_but(std::span<const raft::Position> keep) {
   for (const raft::Position& last : snapshots) {
     const bool kept = last == snapshots.back() || std::ranges::find(keep, last) != keep.end();
     if (kept) continue;
-    const std::unique_ptr<File> file = TRY(env_.disk.open(snapshot_path(last), OpenMode::write, deadline()));
+    const std::unique_ptr<File> file =
+        TRY(env_.disk.open(snapshot_path(last), OpenMode::write, deadline()));
     TRY(env_.disk.remove(snapshot_path(last), deadline()));
     TRY(env_.disk.sync_dir(options_.directory, deadline()));
     static_cast<void>(free_in_steps(*file));

@@ -2,22 +2,26 @@
 // durability contract.
 //
 //   vote                           term and vote; replaced as a whole
-//   log                            records, one per step that appended; replaced as a whole to remove entries
-//   promises                       term, vote and log end as last reported durable, and the commit; overwritten in place
+//   log                            records, one per step that appended; replaced as a whole to
+//                                  remove entries
+//   promises                       term, vote and log end as last reported durable, and the commit;
+//                                  overwritten in place
 //   snapshot-INDEX-TERM            data, then its description and checksum
 //   incoming                       a snapshot that is being received
-//   *.tmp                          unfinished: a snapshot that is being written, or a copy of the end of the log
+//   *.tmp                          unfinished: a snapshot that is being written, or a copy of the
+//                                  end of the log
 //
-// begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all writes that have gathered while
-// it was busy. Then it syncs the log once and reports the last sequence number: a sync covers only writes that were complete
-// before it was issued. After a failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
+// begin() takes over the writes of a step and does not wait. One fiber carries out, in order, all
+// writes that have gathered while it was busy. Then it syncs the log once and reports the last
+// sequence number: a sync covers only writes that were complete before it was issued. After a
+// failure it writes and reports nothing more, and the node has to be opened again (the fsync trap).
 //
 // Any one of these files may be damaged. `promises` is the second copy of the vote. It also shows
 // whether a log has lost entries, or only its last write was interrupted. Lost entries come back
 // from the leader (docs/broker/fault-model.md).
 //
-// open() writes everything that it has read again and syncs it before it returns: data that a killed process has left in the page
-// cache may never have been durable.
+// open() writes everything that it has read again and syncs it before it returns: data that a
+// killed process has left in the page cache may never have been durable.
 #pragma once
 
 #include <cstdint>
@@ -48,9 +52,10 @@ struct StoreOptions {
 
 class Store {
  public:
-  /// Prepares a directory for a node that begins with `first`: Recovered::bootstrap, nothing, or a snapshot with the data
-  /// `snapshot`. Suspends. Errors: as the disk.
-  static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first, const Slice& snapshot = {});
+  /// Prepares a directory for a node that begins with `first`: Recovered::bootstrap, nothing, or a
+  /// snapshot with the data `snapshot`. Suspends. Errors: as the disk.
+  static Result<> format(Env& env, const StoreOptions& options, const raft::Recovered& first,
+                         const Slice& snapshot = {});
 
   struct Opened;
   /// Suspends. Errors: not_found if the directory was never formatted; corrupt if durable data is
@@ -64,8 +69,11 @@ class Store {
 
   /// Takes over the writes of a step, for the store's fiber. Does not suspend.
   void begin(raft::Writes writes);
-  /// Called by the store's fiber with the sequence number up to which all is durable. Must not suspend.
-  void on_durable(std::function<void(std::uint64_t)> listener) { on_durable_ = std::move(listener); }
+  /// Called by the store's fiber with the sequence number up to which all is durable. Must not
+  /// suspend.
+  void on_durable(std::function<void(std::uint64_t)> listener) {
+    on_durable_ = std::move(listener);
+  }
   /// Called once, when a write or a sync has failed. Must not suspend.
   void on_failed(std::function<void(const Error&)> listener) { on_failed_ = std::move(listener); }
   bool failed() const { return failed_; }
@@ -104,10 +112,13 @@ class Store {
     std::size_t until = 0;
   };
 
-  Store(Env& env, StoreOptions options) : env_(env), options_(std::move(options)), tasks_(env.tasks) {}
+  Store(Env& env, StoreOptions options)
+      : env_(env), options_(std::move(options)), tasks_(env.tasks) {}
 
   Time deadline() const { return after(env_.clock.now(), options_.io_timeout); }
-  std::string path(std::string_view name) const { return options_.directory + "/" + std::string(name); }
+  std::string path(std::string_view name) const {
+    return options_.directory + "/" + std::string(name);
+  }
   std::string snapshot_path(const raft::Position& last) const;
   Result<std::vector<raft::Position>> list_snapshots();
   /// Has no size limit, because a node must be able to read back whatever it has written.
@@ -138,7 +149,8 @@ class Store {
 
   // Durable.
   std::unique_ptr<File> log_;
-  std::vector<std::pair<std::size_t, raft::Index>> records_;  // The byte offset and the last entry index of each record in the log.
+  /// The byte offset and the last entry index of each record in the log.
+  std::vector<std::pair<std::size_t, raft::Index>> records_;
   std::size_t log_bytes_ = 0;
   raft::Position log_end_;
   raft::HardState hard_state_;
@@ -146,12 +158,14 @@ class Store {
   std::unique_ptr<File> promises_file_;
   Promises promises_;
   raft::KnownCommit commit_;
-  raft::Position lost_end_;  // See raft::Recovered. This position is kept until the log has reached it again.
+  /// See raft::Recovered. This position is kept until the log has reached it again.
+  raft::Position lost_end_;
 
   // Volatile.
   raft::Index durable_;
   SnapshotDraft incoming_;
-  std::uint64_t generation_ = 0;  // The number of times that the log file was replaced. Between replacements, the file only grows.
+  /// The number of times that the log file was replaced. Between replacements, the file only grows.
+  std::uint64_t generation_ = 0;
   std::optional<LogCopy> copy_;  // The copy that the next discard uses.
   std::deque<raft::Writes> queue_;
   bool writer_runs_ = false;

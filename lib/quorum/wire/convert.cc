@@ -13,14 +13,18 @@ Error broken(std::string_view promise) { return Error(Errc::malformed, std::stri
 
 // ---- to the wire ----
 
-ReplicaKey to_wire(const raft::ReplicaKey& key) { return {key.node.value(), Uuid::of(key.directory.high, key.directory.low)}; }
+ReplicaKey to_wire(const raft::ReplicaKey& key) {
+  return {key.node.value(), Uuid::of(key.directory.high, key.directory.low)};
+}
 
 std::optional<ReplicaKey> to_wire(const std::optional<raft::ReplicaKey>& key) {
   if (!key) return std::nullopt;
   return to_wire(*key);
 }
 
-Position to_wire(const raft::Position& position) { return {position.term.value(), position.index.value()}; }
+Position to_wire(const raft::Position& position) {
+  return {position.term.value(), position.index.value()};
+}
 
 std::vector<Voter> to_wire(const raft::VoterSet& voters) {
   std::vector<Voter> result;
@@ -29,25 +33,33 @@ std::vector<Voter> to_wire(const raft::VoterSet& voters) {
   return result;
 }
 
-Uuid to_wire(const raft::Incarnation& incarnation) { return Uuid::of(incarnation.high, incarnation.low); }
+Uuid to_wire(const raft::Incarnation& incarnation) {
+  return Uuid::of(incarnation.high, incarnation.low);
+}
 
 Lineage to_wire(const raft::Lineage& lineage) {
   Lineage result{.founder = to_wire(lineage.founder), .terms = {}};
   result.terms.reserve(lineage.terms.size());
-  for (const raft::TermStart& start : lineage.terms) result.terms.push_back({to_wire(start.at), to_wire(start.leader)});
+  for (const raft::TermStart& start : lineage.terms)
+    result.terms.push_back({to_wire(start.at), to_wire(start.leader)});
   return result;
 }
 
 struct EntryBody {
   Entry& entry;
 
-  void operator()(const raft::NewLeader& body) const { entry.leader = NewLeader{body.node.value(), to_wire(body.incarnation)}; }
+  void operator()(const raft::NewLeader& body) const {
+    entry.leader = NewLeader{body.node.value(), to_wire(body.incarnation)};
+  }
   void operator()(const raft::Command& body) const { entry.command = Records(body.data); }
   void operator()(const raft::VotersChanged& body) const { entry.voters = to_wire(body.voters); }
 };
 
 Entry to_wire(const raft::Entry& entry) {
-  Entry result{.at = to_wire(entry.at), .command = std::nullopt, .leader = std::nullopt, .voters = std::nullopt};
+  Entry result{.at = to_wire(entry.at),
+               .command = std::nullopt,
+               .leader = std::nullopt,
+               .voters = std::nullopt};
   std::visit(EntryBody{result}, entry.body);
   return result;
 }
@@ -118,8 +130,8 @@ Result<raft::Lineage> from_wire(const Lineage& lineage) {
   result.terms.reserve(lineage.terms.size());
   for (const TermStart& start : lineage.terms) {
     const raft::Position at = TRY(from_wire(start.at));
-    const bool follows =
-        result.terms.empty() || (at.term > result.terms.back().at.term && at.index > result.terms.back().at.index);
+    const bool follows = result.terms.empty() || (at.term > result.terms.back().at.term &&
+                                                  at.index > result.terms.back().at.index);
     if (!follows) return broken("a lineage whose terms are not in order");
     result.terms.push_back({at, incarnation_of(start.leader)});
   }
@@ -127,14 +139,16 @@ Result<raft::Lineage> from_wire(const Lineage& lineage) {
 }
 
 Result<raft::Entry> from_wire(const Entry& entry) {
-  const int bodies = static_cast<int>(entry.command.has_value()) + static_cast<int>(entry.leader.has_value()) +
+  const int bodies = static_cast<int>(entry.command.has_value()) +
+                     static_cast<int>(entry.leader.has_value()) +
                      static_cast<int>(entry.voters.has_value());
   if (bodies != 1) return broken("an entry is not just one of command, leader, voters");
   const raft::Position at = TRY(from_wire(entry.at));
   if (entry.command) return raft::Entry{at, raft::Command{entry.command->joined()}};
   if (entry.leader) {
     if (entry.leader->node < 0) return broken("negative node id");
-    return raft::Entry{at, raft::NewLeader{raft::NodeId(entry.leader->node), incarnation_of(entry.leader->incarnation)}};
+    return raft::Entry{at, raft::NewLeader{raft::NodeId(entry.leader->node),
+                                           incarnation_of(entry.leader->incarnation)}};
   }
   raft::VoterSet voters = TRY(from_wire(entry.voters.value_or(std::vector<Voter>())));
   return raft::Entry{at, raft::VotersChanged{std::move(voters)}};
@@ -146,7 +160,8 @@ Result<raft::SnapshotMeta> from_wire(const SnapshotMeta& snapshot) {
   if (!snapshot.lineage) return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes};
 
   raft::Lineage lineage = TRY(from_wire(*snapshot.lineage));
-  const bool fits = !lineage.terms.empty() && lineage.terms.back().at.term == last.term && lineage.terms.back().at <= last;
+  const bool fits = !lineage.terms.empty() && lineage.terms.back().at.term == last.term &&
+                    lineage.terms.back().at <= last;
   if (!fits) return broken("a snapshot with the lineage of another log");
   return raft::SnapshotMeta{last, std::move(voters), snapshot.size_bytes, std::move(lineage)};
 }
@@ -177,15 +192,20 @@ Uuid uuid_of(const raft::DirectoryId& directory) { return Uuid::of(directory.hig
 
 raft::DirectoryId directory_of(const Uuid& id) {
   constexpr std::size_t half = sizeof(std::uint64_t);
-  return {.high = load_be<std::uint64_t>(id.bytes.data()), .low = load_be<std::uint64_t>(id.bytes.data() + half)};
+  return {.high = load_be<std::uint64_t>(id.bytes.data()),
+          .low = load_be<std::uint64_t>(id.bytes.data() + half)};
 }
 
 Envelope to_wire(const std::string& cluster_id, const raft::Message& message) {
-  return {.cluster_id = cluster_id, .from = to_wire(message.from), .to = to_wire(message.to), .term = message.term.value()};
+  return {.cluster_id = cluster_id,
+          .from = to_wire(message.from),
+          .to = to_wire(message.to),
+          .term = message.term.value()};
 }
 
 History to_wire(const raft::History& history, const raft::Lineage* sent) {
-  History result{history.last.value(), history.commit.value(), history.commit_term.value(), std::nullopt};
+  History result{history.last.value(), history.commit.value(), history.commit_term.value(),
+                 std::nullopt};
   if (history.lineage.get() != sent) result.lineage = to_wire(*history.lineage);
   return result;
 }
@@ -195,7 +215,10 @@ VoteRequest to_wire(const raft::VoteRequest& body) {
 }
 
 VoteReply to_wire(const raft::VoteReply& body) {
-  return {.envelope = {}, .kind = static_cast<std::int8_t>(body.kind), .granted = body.granted, .leader = to_wire(body.leader)};
+  return {.envelope = {},
+          .kind = static_cast<std::int8_t>(body.kind),
+          .granted = body.granted,
+          .leader = to_wire(body.leader)};
 }
 
 AppendRequest to_wire(const raft::AppendRequest& body) {
@@ -218,7 +241,10 @@ AppendAccepted to_wire(const raft::AppendAccepted& body) {
 }
 
 AppendRejected to_wire(const raft::AppendRejected& body) {
-  return {.envelope = {}, .previous = body.previous.value(), .hint = to_wire(body.hint), .read_round = body.read_round};
+  return {.envelope = {},
+          .previous = body.previous.value(),
+          .hint = to_wire(body.hint),
+          .read_round = body.read_round};
 }
 
 SnapshotChunk to_wire(const raft::SnapshotChunk& body) {
@@ -230,21 +256,30 @@ SnapshotChunk to_wire(const raft::SnapshotChunk& body) {
 }
 
 SnapshotProgress to_wire(const raft::SnapshotProgress& body) {
-  return {
-      .envelope = {}, .snapshot = to_wire(body.snapshot), .received_bytes = body.received_bytes, .read_round = body.read_round};
+  return {.envelope = {},
+          .snapshot = to_wire(body.snapshot),
+          .received_bytes = body.received_bytes,
+          .read_round = body.read_round};
 }
 
 TimeoutNow to_wire(const raft::TimeoutNow&) { return {}; }
 
 Observe to_wire(const raft::Observe& body) { return {.envelope = {}, .last = to_wire(body.last)}; }
 
-LeaderHint to_wire(const raft::LeaderHint& body) { return {.envelope = {}, .leader = to_wire(body.leader)}; }
+LeaderHint to_wire(const raft::LeaderHint& body) {
+  return {.envelope = {}, .leader = to_wire(body.leader)};
+}
 
-Forward to_wire(const raft::Forward& body) { return {.envelope = {}, .is_command = body.is_command, .data = Records(body.data)}; }
+Forward to_wire(const raft::Forward& body) {
+  return {.envelope = {}, .is_command = body.is_command, .data = Records(body.data)};
+}
 
-Introduction to_wire(const raft::Introduction& body) { return {.envelope = {}, .wants_reply = body.wants_reply}; }
+Introduction to_wire(const raft::Introduction& body) {
+  return {.envelope = {}, .wants_reply = body.wants_reply};
+}
 
-Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received) {
+Result<raft::History> from_wire(const History& history,
+                                const std::shared_ptr<const raft::Lineage>& received) {
   raft::History result;
   result.last = TRY(index_from_wire(history.last));
   result.commit = TRY(index_from_wire(history.commit));
@@ -252,7 +287,8 @@ Result<raft::History> from_wire(const History& history, const std::shared_ptr<co
   if (result.commit > result.last) return broken("more is committed than the log has");
 
   result.lineage = received;
-  if (history.lineage) result.lineage = std::make_shared<raft::Lineage>(TRY(from_wire(*history.lineage)));
+  if (history.lineage)
+    result.lineage = std::make_shared<raft::Lineage>(TRY(from_wire(*history.lineage)));
   if (result.lineage == nullptr) return broken("a history without a lineage");
   return result;
 }
@@ -304,9 +340,11 @@ Result<raft::SnapshotChunk> from_wire(const SnapshotChunk& message) {
   const std::uint64_t size = message.snapshot.size_bytes;
   if (message.offset > size || message.data.size() > size - message.offset)
     return broken("a chunk past the end of its snapshot");
-  if (message.snapshot.last.term > message.envelope.term) return broken("a snapshot of a term after the sender's");
+  if (message.snapshot.last.term > message.envelope.term)
+    return broken("a snapshot of a term after the sender's");
   raft::SnapshotMeta snapshot = TRY(from_wire(message.snapshot));
-  return raft::SnapshotChunk{std::move(snapshot), message.offset, message.data.joined(), message.read_round};
+  return raft::SnapshotChunk{std::move(snapshot), message.offset, message.data.joined(),
+                             message.read_round};
 }
 
 Result<raft::SnapshotProgress> from_wire(const SnapshotProgress& message) {
@@ -326,8 +364,12 @@ Result<raft::LeaderHint> from_wire(const LeaderHint& message) {
   return raft::LeaderHint{leader};
 }
 
-Result<raft::Forward> from_wire(const Forward& message) { return raft::Forward{message.is_command, message.data.joined()}; }
+Result<raft::Forward> from_wire(const Forward& message) {
+  return raft::Forward{message.is_command, message.data.joined()};
+}
 
-Result<raft::Introduction> from_wire(const Introduction& message) { return raft::Introduction{message.wants_reply}; }
+Result<raft::Introduction> from_wire(const Introduction& message) {
+  return raft::Introduction{message.wants_reply};
+}
 
 }  // namespace faultline::quorum::wire

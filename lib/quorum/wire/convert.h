@@ -1,5 +1,5 @@
-// Converts between the core's messages and those of the wire. Messages from the wire are checked for everything that the core
-// relies on, so that no peer can make an ENSURE of a node fail.
+// Converts between the core's messages and those of the wire. Messages from the wire are checked
+// for everything that the core relies on, so that no peer can make an ENSURE of a node fail.
 #pragma once
 
 #include "base/result.h"
@@ -34,7 +34,8 @@ Introduction to_wire(const raft::Introduction& body);
 /// Checks sender, receiver and term. Returns: the message without its body. Errors: malformed.
 Result<raft::Message> from_wire(const Envelope& envelope);
 /// `received` is the last lineage that arrived on the same stream, or null. Errors: malformed.
-Result<raft::History> from_wire(const History& history, const std::shared_ptr<const raft::Lineage>& received);
+Result<raft::History> from_wire(const History& history,
+                                const std::shared_ptr<const raft::Lineage>& received);
 
 // Errors: malformed; the detail says which condition is violated.
 Result<raft::VoteRequest> from_wire(const VoteRequest& message);

@@ -26,19 +26,23 @@ struct List {
 };
 
 using AllMessages =
-    List<wire::VoteRequest, wire::VoteReply, wire::AppendRequest, wire::AppendAccepted, wire::AppendRejected, wire::SnapshotChunk,
-         wire::SnapshotProgress, wire::TimeoutNow, wire::Observe, wire::LeaderHint, wire::Forward, wire::Introduction>;
+    List<wire::VoteRequest, wire::VoteReply, wire::AppendRequest, wire::AppendAccepted,
+         wire::AppendRejected, wire::SnapshotChunk, wire::SnapshotProgress, wire::TimeoutNow,
+         wire::Observe, wire::LeaderHint, wire::Forward, wire::Introduction>;
 
 template <class M>
-Result<ClusterMessage> decode_as(const Slice& body, Version version, const std::shared_ptr<const raft::Lineage>& received) {
+Result<ClusterMessage> decode_as(const Slice& body, Version version,
+                                 const std::shared_ptr<const raft::Lineage>& received) {
   if (version < 0 || version > M::latest_version)
-    return Error(Errc::unsupported, fmt::format("version {} of the quorum's message {}", version, M::key));
+    return Error(Errc::unsupported,
+                 fmt::format("version {} of the quorum's message {}", version, M::key));
   const M message = TRY(codec::decode<M>(body, version));
   ClusterMessage result{.cluster_id = message.envelope.cluster_id,
                         .message = TRY(wire::from_wire(message.envelope)),
                         .leader_endpoint = message.envelope.leader_endpoint};
   result.message.body = TRY(wire::from_wire(message));
-  if (message.envelope.history) result.history = TRY(wire::from_wire(*message.envelope.history, received));
+  if (message.envelope.history)
+    result.history = TRY(wire::from_wire(*message.envelope.history, received));
   return result;
 }
 
@@ -69,7 +73,8 @@ bool is_message_frame(const Slice& frame) {
   return reader.integer(key) && key >= first_key;
 }
 
-Result<ClusterMessage> decode_message(const Slice& frame, const std::shared_ptr<const raft::Lineage>& received) {
+Result<ClusterMessage> decode_message(const Slice& frame,
+                                      const std::shared_ptr<const raft::Lineage>& received) {
   Reader reader(frame);
   std::int16_t key = 0;
   Version version = 0;
@@ -78,7 +83,8 @@ Result<ClusterMessage> decode_message(const Slice& frame, const std::shared_ptr<
   AllMessages::each([&]<class M>() {
     if (key == first_key + M::key) result = decode_as<M>(reader.rest(), version, received);
   });
-  if (!result) return Error(Errc::unsupported, fmt::format("key {} is no message of the quorum", key));
+  if (!result)
+    return Error(Errc::unsupported, fmt::format("key {} is no message of the quorum", key));
   return std::move(*result);
 }
 

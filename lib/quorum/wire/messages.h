@@ -2,7 +2,8 @@
 // types, each with a field table. Only convert.cc uses both forms. So the core needs no codec, and
 // its structs can change without changing the wire format.
 //
-// `key` is a message's number in the frame. A field that a later version adds gets `since` and a default that means "not said".
+// `key` is a message's number in the frame. A field that a later version adds gets `since` and a
+// default that means "not said".
 #pragma once
 
 #include <cstdint>
@@ -104,8 +105,8 @@ struct History {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("last", &Self::last), field("commit", &Self::commit), field("commit_term", &Self::commit_term),
-                      field("lineage", &Self::lineage));
+    return field_list(field("last", &Self::last), field("commit", &Self::commit),
+                      field("commit_term", &Self::commit_term), field("lineage", &Self::lineage));
   }
 };
 
@@ -120,7 +121,8 @@ struct Entry {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("at", &Self::at), field("command", &Self::command), field("leader", &Self::leader, tagged(0, 0)),
+    return field_list(field("at", &Self::at), field("command", &Self::command),
+                      field("leader", &Self::leader, tagged(0, 0)),
                       field("voters", &Self::voters, tagged(1, 0)));
   }
 };
@@ -135,7 +137,8 @@ struct SnapshotMeta {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("last", &Self::last), field("voters", &Self::voters), field("size_bytes", &Self::size_bytes),
+    return field_list(field("last", &Self::last), field("voters", &Self::voters),
+                      field("size_bytes", &Self::size_bytes),
                       field("lineage", &Self::lineage, tagged(0, 0)));
   }
 };
@@ -148,15 +151,18 @@ struct Envelope {
   ReplicaKey from;
   ReplicaKey to;
   std::int32_t term = 0;
-  std::string leader_endpoint{};  // The endpoint is empty if it is unknown or the message names no leader.
-  std::optional<History> history{};  // The history is null in a message from an older version, and in a file.
+  /// The endpoint is empty if it is unknown or the message names no leader.
+  std::string leader_endpoint{};
+  /// The history is null in a message from an older version, and in a file.
+  std::optional<History> history{};
 
   bool operator==(const Envelope&) const = default;
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("cluster_id", &Self::cluster_id), field("from", &Self::from), field("to", &Self::to),
-                      field("term", &Self::term), field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)),
+    return field_list(field("cluster_id", &Self::cluster_id), field("from", &Self::from),
+                      field("to", &Self::to), field("term", &Self::term),
+                      field("leader_endpoint", &Self::leader_endpoint, tagged(0, 0)),
                       field("history", &Self::history, tagged(1, 0)));
   }
 };
@@ -173,7 +179,8 @@ struct VoteRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind), field("last", &Self::last));
+    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind),
+                      field("last", &Self::last));
   }
 };
 
@@ -190,8 +197,8 @@ struct VoteReply {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind), field("granted", &Self::granted),
-                      field("leader", &Self::leader));
+    return field_list(field("envelope", &Self::envelope), field("kind", &Self::kind),
+                      field("granted", &Self::granted), field("leader", &Self::leader));
   }
 };
 
@@ -209,8 +216,9 @@ struct AppendRequest {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous), field("entries", &Self::entries),
-                      field("commit", &Self::commit), field("read_round", &Self::read_round));
+    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous),
+                      field("entries", &Self::entries), field("commit", &Self::commit),
+                      field("read_round", &Self::read_round));
   }
 };
 
@@ -228,8 +236,9 @@ struct AppendAccepted {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("received", &Self::received), field("durable", &Self::durable),
-                      field("read_round", &Self::read_round), field("votes_only", &Self::votes_only, tagged(0, 0)));
+    return field_list(field("envelope", &Self::envelope), field("received", &Self::received),
+                      field("durable", &Self::durable), field("read_round", &Self::read_round),
+                      field("votes_only", &Self::votes_only, tagged(0, 0)));
   }
 };
 
@@ -246,8 +255,8 @@ struct AppendRejected {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous), field("hint", &Self::hint),
-                      field("read_round", &Self::read_round));
+    return field_list(field("envelope", &Self::envelope), field("previous", &Self::previous),
+                      field("hint", &Self::hint), field("read_round", &Self::read_round));
   }
 };
 
@@ -265,8 +274,9 @@ struct SnapshotChunk {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot), field("offset", &Self::offset),
-                      field("data", &Self::data), field("read_round", &Self::read_round));
+    return field_list(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot),
+                      field("offset", &Self::offset), field("data", &Self::data),
+                      field("read_round", &Self::read_round));
   }
 };
 
@@ -284,7 +294,8 @@ struct SnapshotProgress {
   template <class Self>
   static constexpr auto fields() {
     return field_list(field("envelope", &Self::envelope), field("snapshot", &Self::snapshot),
-                      field("received_bytes", &Self::received_bytes), field("read_round", &Self::read_round));
+                      field("received_bytes", &Self::received_bytes),
+                      field("read_round", &Self::read_round));
   }
 };
 
@@ -344,7 +355,8 @@ struct Forward {
 
   template <class Self>
   static constexpr auto fields() {
-    return field_list(field("envelope", &Self::envelope), field("is_command", &Self::is_command), field("data", &Self::data));
+    return field_list(field("envelope", &Self::envelope), field("is_command", &Self::is_command),
+                      field("data", &Self::data));
   }
 };
 

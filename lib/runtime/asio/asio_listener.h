@@ -32,7 +32,8 @@ inline Result<std::unique_ptr<Stream>> make_stream(Socket socket) {
 
 class AsioListener final : public Listener {
  public:
-  explicit AsioListener(Acceptor acceptor) : acceptor_(std::move(acceptor)), local_(from_asio(acceptor_.local_endpoint())) {}
+  explicit AsioListener(Acceptor acceptor)
+      : acceptor_(std::move(acceptor)), local_(from_asio(acceptor_.local_endpoint())) {}
 
   ~AsioListener() override { ENSURE(operations_ == 0); }
 
@@ -48,7 +49,9 @@ class AsioListener final : public Listener {
 
       if (closed_) break;
       if (!operation.error()) {
-        if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket)); stream.has_value()) return stream;
+        if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket));
+            stream.has_value())
+          return stream;
         continue;  // The peer has already disconnected.
       }
       if (operation.aborted()) {
@@ -58,7 +61,8 @@ class AsioListener final : public Listener {
 
       Error error = endpoint_error(operation.error().value(), "accept", to_string(local_));
       if (error == Errc::resource_exhausted) return error;
-      // Any other error belongs to a connection that failed before it was accepted: accept(2), "Error handling".
+      // Any other error belongs to a connection that failed before it was accepted: accept(2),
+      // "Error handling".
       TRY(yield());
     }
     return Error(Errc::closed);

@@ -1,8 +1,9 @@
 // An Operation is one asynchronous Asio call for which a fiber waits.
 //
-// The operation's buffers and its Operation live on the fiber's stack or with its caller, and the kernel may write to them until
-// the completion has come. So wait() never returns before it. After a deadline or a cancellation it cancels the call and waits
-// for its completion, which may still be a success.
+// The operation's buffers and its Operation live on the fiber's stack or with its caller, and the
+// kernel may write to them until the completion has come. So wait() never returns before it. After
+// a deadline or a cancellation it cancels the call and waits for its completion, which may still be
+// a success.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +30,8 @@ class Operation {
     };
   }
 
-  /// Suspends until the callback has been called; calls `cancel()` when the deadline or a cancellation comes first.
+  /// Suspends until the callback has been called; calls `cancel()` when the deadline or a
+  /// cancellation comes first.
   /// Returns: why the wait ended. The call's own outcome is error().
   template <class Cancel>
   Wake wait(Time deadline, Cancel&& cancel) {

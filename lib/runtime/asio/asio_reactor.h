@@ -1,8 +1,9 @@
 // The event loop runs the fibers of one node on Asio's io_context.
 //
-// Completions only mark fibers as ready. The first fiber to become ready posts one handler, which runs all that are ready by
-// then; so a burst of completions costs one pass. There is one timer, armed at the earliest deadline of any fiber, and fibers
-// re-arm lazily (runtime/timer_queue.h), so a deadline on every call costs no timer on any call.
+// Completions only mark fibers as ready. The first fiber to become ready posts one handler, which
+// runs all that are ready by then; so a burst of completions costs one pass. There is one timer,
+// armed at the earliest deadline of any fiber, and fibers re-arm lazily (runtime/timer_queue.h), so
+// a deadline on every call costs no timer on any call.
 #pragma once
 
 #include <csignal>
@@ -47,9 +48,11 @@ class AsioReactor final : public Reactor, public Tasks {
     };
     boost::system::error_code error;
     if (acceptor.open(endpoint.protocol(), error)) return failed("socket", error);
-    if (acceptor.set_option(Tcp::acceptor::reuse_address(true), error)) return failed("setsockopt", error);
+    if (acceptor.set_option(Tcp::acceptor::reuse_address(true), error))
+      return failed("setsockopt", error);
     if (acceptor.bind(endpoint, error)) return failed("bind", error);
-    if (acceptor.listen(Tcp::acceptor::max_listen_connections, error)) return failed("listen", error);
+    if (acceptor.listen(Tcp::acceptor::max_listen_connections, error))
+      return failed("listen", error);
     return std::make_unique<AsioListener>(std::move(acceptor));
   }
 
@@ -58,15 +61,20 @@ class AsioReactor final : public Reactor, public Tasks {
     const Tcp::endpoint endpoint = to_asio(address);
     Socket socket(context_);
     boost::system::error_code error;
-    if (socket.open(endpoint.protocol(), error)) return endpoint_error(error.value(), "socket", to_string(from_asio(endpoint)));
+    if (socket.open(endpoint.protocol(), error))
+      return endpoint_error(error.value(), "socket", to_string(from_asio(endpoint)));
     Operation operation;
     socket.async_connect(endpoint, operation.callback());
     const Wake why = operation.wait(deadline, [&] { socket.cancel(error); });
     if (operation.aborted()) return to_result(why).error();
-    if (operation.error()) return endpoint_error(operation.error().value(), "connect to", to_string(from_asio(endpoint)));
+    if (operation.error())
+      return endpoint_error(operation.error().value(), "connect to",
+                            to_string(from_asio(endpoint)));
     std::unique_ptr<Stream> stream = TRY(make_stream(std::move(socket)));
-    // If no process listens on the port, the kernel may choose it as the local port, and TCP then connects the socket to itself.
-    if (stream->local() == stream->peer()) return Error(Errc::connection_refused, to_string(stream->peer()));
+    // If no process listens on the port, the kernel may choose it as the local port, and TCP then
+    // connects the socket to itself.
+    if (stream->local() == stream->peer())
+      return Error(Errc::connection_refused, to_string(stream->peer()));
     return stream;
   }
 
@@ -82,9 +90,11 @@ class AsioReactor final : public Reactor, public Tasks {
   }
 
  private:
-  // A fiber that has not run for one or two of these intervals gives back the stack pages that it does not use.
+  // A fiber that has not run for one or two of these intervals gives back the stack pages that it
+  // does not use.
   static constexpr Duration trim_interval = 1s;
-  static constexpr std::size_t trims_at_once = 1000;  // Trimming this many stacks takes about a millisecond.
+  /// Trimming this many stacks takes about a millisecond.
+  static constexpr std::size_t trims_at_once = 1000;
 
   void on_ready() override {
     boost::asio::post(context_, [this] {
@@ -130,11 +140,13 @@ class AsioReactor final : public Reactor, public Tasks {
   const std::string_view name_;
   std::function<void()> on_wake_ = [] {};
   // Volatile.
-  boost::asio::io_context context_{1};  // One thread runs the context. Other threads only post to it.
+  /// One thread runs the context. Other threads only post to it.
+  boost::asio::io_context context_{1};
   boost::asio::steady_timer timer_;
   Time armed_at_ = no_deadline;
   boost::asio::steady_timer trim_timer_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_{context_.get_executor()};
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_{
+      context_.get_executor()};
   std::optional<boost::asio::signal_set> signals_;
   std::deque<int> signal_numbers_;
   Condition signal_arrived_;

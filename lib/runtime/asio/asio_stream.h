@@ -1,8 +1,8 @@
 // AsioStream implements a TCP connection.
 //
-// A read or write is first tried without waiting, straight on the socket, unless the last one showed that the socket is drained
-// or full: so a bulk transfer never passes through the reactor, and an exchange of requests and responses makes no system call in
-// vain.
+// A read or write is first tried without waiting, straight on the socket, unless the last one
+// showed that the socket is drained or full: so a bulk transfer never passes through the reactor,
+// and an exchange of requests and responses makes no system call in vain.
 //
 // Asio can only cancel all operations of a socket, reads and writes together. An operation that is
 // cancelled as a side effect starts again. A socket is closed only after its last operation has
@@ -45,7 +45,8 @@ class AsioStream final : public Stream {
  public:
   AsioStream(Socket socket, Endpoint local, Endpoint peer)
       : socket_(std::move(socket)), local_(std::move(local)), peer_(std::move(peer)) {
-    boost::system::error_code ignored;  // If the connection is already broken, the first read reports the error.
+    // If the connection is already broken, the first read reports the error.
+    boost::system::error_code ignored;
     socket_.set_option(Tcp::no_delay(true), ignored);
   }
 
@@ -56,13 +57,15 @@ class AsioStream final : public Stream {
     TRY(usable());
     if (may_hold_data_) {
       TRY(let_others_run());
-      const ssize_t count = without_interrupts([&] { return recv(descriptor(), buffer.data(), buffer.size(), MSG_DONTWAIT); });
+      const ssize_t count = without_interrupts(
+          [&] { return recv(descriptor(), buffer.data(), buffer.size(), MSG_DONTWAIT); });
       if (count >= 0) return note_read(static_cast<std::size_t>(count), buffer.size());
       if (errno != EAGAIN) return broken(errno);
     }
     for (;;) {
       Operation operation;
-      socket_.async_receive(boost::asio::buffer(buffer.data(), buffer.size()), operation.callback());
+      socket_.async_receive(boost::asio::buffer(buffer.data(), buffer.size()),
+                            operation.callback());
       const Wake why = wait(operation, deadline);
       if (closed_) return Error(Errc::closed);
       if (operation.error() == boost::asio::error::eof) return std::size_t{0};
@@ -78,8 +81,8 @@ class AsioStream final : public Stream {
     Gather gather(pieces);
     if (may_be_writable_) {
       TRY(let_others_run());
-      const ssize_t count =
-          without_interrupts([&] { return sendmsg(descriptor(), &gather.message, MSG_DONTWAIT | MSG_NOSIGNAL); });
+      const ssize_t count = without_interrupts(
+          [&] { return sendmsg(descriptor(), &gather.message, MSG_DONTWAIT | MSG_NOSIGNAL); });
       if (count >= 0) return note_written(static_cast<std::size_t>(count), gather.bytes);
       if (errno != EAGAIN) return broken(errno);
     }
@@ -172,10 +175,12 @@ class AsioStream final : public Stream {
 
   Result<std::size_t> write_later(const Gather& gather, Time deadline) {
     std::array<boost::asio::const_buffer, pieces_at_once> buffers;
-    for (std::size_t i = 0; i < gather.count; ++i) buffers[i] = {gather.vectors[i].iov_base, gather.vectors[i].iov_len};
+    for (std::size_t i = 0; i < gather.count; ++i)
+      buffers[i] = {gather.vectors[i].iov_base, gather.vectors[i].iov_len};
     for (;;) {
       Operation operation;
-      socket_.async_send(BufferRange{buffers.data(), buffers.data() + gather.count}, operation.callback());
+      socket_.async_send(BufferRange{buffers.data(), buffers.data() + gather.count},
+                         operation.callback());
       const Wake why = wait(operation, deadline);
       if (closed_) return Error(Errc::closed);
       if (!operation.error()) return note_written(operation.bytes(), gather.bytes);

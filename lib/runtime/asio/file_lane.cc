@@ -5,8 +5,9 @@
 namespace faultline {
 namespace {
 
-// When a thread reports finished tasks, that costs two thread switches, which is more than a small write costs. So a thread takes
-// several tasks at a time, but not all: the first of many large writes should not wait for the last.
+// When a thread reports finished tasks, that costs two thread switches, which is more than a small
+// write costs. So a thread takes several tasks at a time, but not all: the first of many large
+// writes should not wait for the last.
 constexpr std::size_t tasks_at_once = 16;
 
 }  // namespace
@@ -65,8 +66,8 @@ void FileLane::submit(std::unique_ptr<FileTask> task) {
 }
 
 bool FileLane::can_run(const FileTask& task) const {
-  return task.group_key == nullptr ||
-         std::find(running_keys_.begin(), running_keys_.end(), task.group_key) == running_keys_.end();
+  return task.group_key == nullptr || std::find(running_keys_.begin(), running_keys_.end(),
+                                                task.group_key) == running_keys_.end();
 }
 
 FileLane::Worker* FileLane::claim_idle() {
@@ -82,14 +83,16 @@ FileLane::Worker* FileLane::claim_idle() {
 FileTasks FileLane::take_group() {
   FileTasks group;
   const auto first =
-      std::find_if(pending_.begin(), pending_.end(), [&](const std::unique_ptr<FileTask>& task) { return can_run(*task); });
+      std::find_if(pending_.begin(), pending_.end(),
+                   [&](const std::unique_ptr<FileTask>& task) { return can_run(*task); });
   if (first == pending_.end()) return group;
 
   const void* key = (*first)->group_key;
   if (key == nullptr) {
     const std::size_t most = thread_limit_ == 1 ? tasks_at_once : 1;
     auto last = first;
-    while (last != pending_.end() && group.size() < most && (*last)->group_key == nullptr) group.push_back(std::move(*last++));
+    while (last != pending_.end() && group.size() < most && (*last)->group_key == nullptr)
+      group.push_back(std::move(*last++));
     pending_.erase(first, last);
     return group;
   }
@@ -116,7 +119,8 @@ void FileLane::work(Worker& self) {
 
     // The end of a group can make several tasks runnable, of which this thread takes one.
     const auto runnable = [this](const std::unique_ptr<FileTask>& task) { return can_run(*task); };
-    Worker* helper = std::any_of(pending_.begin(), pending_.end(), runnable) ? claim_idle() : nullptr;
+    Worker* helper =
+        std::any_of(pending_.begin(), pending_.end(), runnable) ? claim_idle() : nullptr;
     lock.unlock();
     if (helper != nullptr) helper->called.notify_one();
 
@@ -129,7 +133,8 @@ void FileLane::work(Worker& self) {
       }
     }
 
-    std::erase_if(group, [](const std::unique_ptr<FileTask>& task) { return task->waiter == nullptr; });
+    std::erase_if(group,
+                  [](const std::unique_ptr<FileTask>& task) { return task->waiter == nullptr; });
     if (!group.empty()) completions_.add(std::move(group));
     lock.lock();
     if (key != nullptr) std::erase(running_keys_, key);

@@ -6,8 +6,9 @@
 // key of its syncs. Only one thread works on a group at a time. So the slower the disk, the more
 // tasks the next run covers.
 //
-// Finished tasks go to one list, and only the first entry of an empty list wakes the reactor. A task belongs to the lane until it
-// is done, and may outlive the call that made it: a write whose caller has timed out goes on, and keeps its bytes.
+// Finished tasks go to one list, and only the first entry of an empty list wakes the reactor. A
+// task belongs to the lane until it is done, and may outlive the call that made it: a write whose
+// caller has timed out goes on, and keeps its bytes.
 #pragma once
 
 #include <condition_variable>
@@ -37,7 +38,7 @@ class FileTask {
 
   // Constant after construction.
   const void* group_key = nullptr;  // The key is null if the task has no group.
-  Fiber* waiter = nullptr;  // The waiter is null if no fiber waits for the task.
+  Fiber* waiter = nullptr;          // The waiter is null if no fiber waits for the task.
   // Only the reactor's thread uses these fields.
   bool done = false;
   bool abandoned = false;  // True if the waiter has given up.
@@ -48,8 +49,10 @@ using FileTasks = std::vector<std::unique_ptr<FileTask>>;
 /// Collects the finished tasks of the lanes. Thread-safe except for deliver().
 class Completions {
  public:
-  /// `wake_reactor` is called from any thread. It must lead to a call of deliver() on the reactor's thread.
-  explicit Completions(std::function<void()> wake_reactor) : wake_reactor_(std::move(wake_reactor)) {}
+  /// `wake_reactor` is called from any thread. It must lead to a call of deliver() on the reactor's
+  /// thread.
+  explicit Completions(std::function<void()> wake_reactor)
+      : wake_reactor_(std::move(wake_reactor)) {}
 
   void add(FileTasks tasks);
   /// Wakes the fibers that wait for tasks which are done.
@@ -64,7 +67,8 @@ class Completions {
 class FileLane {
  public:
   /// Starts up to `threads` threads, each when there is work for it.
-  FileLane(Completions& completions, std::size_t threads) : completions_(completions), thread_limit_(threads) {}
+  FileLane(Completions& completions, std::size_t threads)
+      : completions_(completions), thread_limit_(threads) {}
   ~FileLane() { stop(); }
 
   /// Finishes what was submitted and ends the threads. Nothing may be submitted afterwards.
@@ -91,7 +95,8 @@ class FileLane {
   FileTasks pending_;
   std::vector<const void*> running_keys_;
   std::list<Worker> workers_;
-  std::vector<Worker*> idle_;  // The last worker in this list is woken first, because its memory may still be in a CPU cache.
+  /// The last worker in this list is woken first, because its memory may still be in a CPU cache.
+  std::vector<Worker*> idle_;
   bool stopping_ = false;
 };
 
@@ -106,7 +111,8 @@ class WorkTask final : public FileTask {
   void copy_outcome(const FileTask& other) override {
     // Only the tasks of a group share outcomes. Such an outcome is an error or nothing, so it can
     // always be copied.
-    if constexpr (std::is_copy_constructible_v<Outcome>) outcome_ = static_cast<const WorkTask&>(other).outcome_;
+    if constexpr (std::is_copy_constructible_v<Outcome>)
+      outcome_ = static_cast<const WorkTask&>(other).outcome_;
   }
 
   using Outcome = std::invoke_result_t<Work&>;
@@ -136,7 +142,8 @@ struct TaskWaiter {
 /// it needs. Tasks with the same `group_key` must have the same Work type.
 /// Errors: timed_out, cancelled (the work may still happen); the errors of `work()`.
 template <class Work>
-auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = nullptr) -> std::invoke_result_t<Work&> {
+auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = nullptr)
+    -> std::invoke_result_t<Work&> {
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);
   if (fiber->cancelled()) return Error(Errc::cancelled);

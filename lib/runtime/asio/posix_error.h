@@ -14,7 +14,8 @@ Error file_error(int number, std::string_view call, std::string_view path);
 /// `number` is an errno of a call on a socket that is connected.
 Error stream_error(int number);
 
-/// `number` is an errno of socket, bind, listen, accept or connect; `endpoint` is what it was called for.
+/// `number` is an errno of socket, bind, listen, accept or connect; `endpoint` is what it was
+/// called for.
 Error endpoint_error(int number, std::string_view call, std::string_view endpoint);
 
 }  // namespace faultline

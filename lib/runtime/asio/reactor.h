@@ -21,8 +21,8 @@ class Reactor {
   virtual std::string_view name() const = 0;
   virtual Tasks& tasks() = 0;
 
-  /// Runs fibers, timers and sockets until no fiber is left. An exception that escapes a fiber is rethrown here. The other fibers
-  /// are still there then, and the next run() goes on with them.
+  /// Runs fibers, timers and sockets until no fiber is left. An exception that escapes a fiber is
+  /// rethrown here. The other fibers are still there then, and the next run() goes on with them.
   virtual void run() = 0;
 
   /// Makes run() call `on_wake` at least once. May be called from any thread.
@@ -40,7 +40,8 @@ class Reactor {
 
 /// Errors: resource_exhausted.
 Result<std::unique_ptr<Reactor>> open_epoll_reactor(FiberStackPool& stacks);
-/// Errors: unsupported, where the kernel lacks io_uring, forbids it, or grants too little memory for it.
+/// Errors: unsupported, where the kernel lacks io_uring, forbids it, or grants too little memory
+/// for it.
 Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool& stacks);
 
 }  // namespace faultline

@@ -10,10 +10,12 @@ namespace faultline {
 namespace {
 
 // The operations that Asio's sockets and timers use. Kernels have all of them since 5.6.
-constexpr int operations[] = {IORING_OP_RECVMSG,      IORING_OP_SENDMSG,  IORING_OP_ACCEPT, IORING_OP_CONNECT, IORING_OP_TIMEOUT,
-                              IORING_OP_ASYNC_CANCEL, IORING_OP_POLL_ADD, IORING_OP_READ,   IORING_OP_WRITE};
+constexpr int operations[] = {IORING_OP_RECVMSG,  IORING_OP_SENDMSG, IORING_OP_ACCEPT,
+                              IORING_OP_CONNECT,  IORING_OP_TIMEOUT, IORING_OP_ASYNC_CANCEL,
+                              IORING_OP_POLL_ADD, IORING_OP_READ,    IORING_OP_WRITE};
 
-/// Containers and hardened kernels often forbid io_uring. Without this check Asio would throw in the middle of its constructor.
+/// Containers and hardened kernels often forbid io_uring. Without this check Asio would throw in
+/// the middle of its constructor.
 Result<> probe() {
   io_uring ring{};
   if (const int failure = io_uring_queue_init(2, &ring, 0); failure < 0) {
@@ -21,7 +23,8 @@ Result<> probe() {
   }
   io_uring_probe* found = io_uring_get_probe_ring(&ring);
   bool complete = found != nullptr;
-  for (const int operation : operations) complete = complete && io_uring_opcode_supported(found, operation) != 0;
+  for (const int operation : operations)
+    complete = complete && io_uring_opcode_supported(found, operation) != 0;
   io_uring_free_probe(found);
   io_uring_queue_exit(&ring);
   if (!complete) return Error(Errc::unsupported, "io_uring: this kernel's lacks socket operations");
@@ -35,7 +38,9 @@ Result<std::unique_ptr<Reactor>> open_uring_reactor(FiberStackPool& stacks) {
   try {
     return std::make_unique<uring_reactor::AsioReactor>("io_uring", stacks);
   } catch (const boost::system::system_error& error) {
-    return Error(Errc::unsupported, error.what());  // The kernel may still refuse a full-size ring, because of the limits on locked memory or descriptors.
+    // The kernel may still refuse a full-size ring, because of the limits on locked memory or
+    // descriptors.
+    return Error(Errc::unsupported, error.what());
   }
 }
 

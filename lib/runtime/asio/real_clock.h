@@ -12,7 +12,9 @@ inline Time machine_now() { return Time(std::chrono::steady_clock::now().time_si
 class RealClock final : public Clock {
  public:
   Time now() const override { return machine_now(); }
-  WallTime wall_now() const override { return WallTime(std::chrono::system_clock::now().time_since_epoch()); }
+  WallTime wall_now() const override {
+    return WallTime(std::chrono::system_clock::now().time_since_epoch());
+  }
 };
 
 }  // namespace faultline

@@ -51,7 +51,8 @@ template <class Work>
 auto perform_opening(FileLane& lane, Time deadline, const Work& work) -> decltype(work()) {
   for (Duration pause = 5ms;; pause = std::min<Duration>(2 * pause, 500ms)) {
     auto done = perform(lane, deadline, work);
-    if (done || done.error() != Errc::resource_exhausted || after(machine_now(), pause) >= deadline) return done;
+    if (done || done.error() != Errc::resource_exhausted || after(machine_now(), pause) >= deadline)
+      return done;
     TRY(sleep_until(after(machine_now(), pause)));
   }
 }
@@ -68,7 +69,9 @@ struct OwnedDescriptor {
 };
 
 int open_directory(int root, const std::string& path) {
-  return uninterrupted([&] { return openat(root, path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
+  return uninterrupted([&] {
+    return openat(root, path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  });
 }
 
 Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) {
@@ -112,12 +115,14 @@ Result<> sync_directory_now(int root, const std::string& path) {
 Result<> make_directories(const std::string& path) {
   for (std::size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
     const std::string part = path.substr(0, end);
-    if (mkdir(part.c_str(), directory_permissions) != 0 && errno != EEXIST) return file_error(errno, "create directory", part);
+    if (mkdir(part.c_str(), directory_permissions) != 0 && errno != EEXIST)
+      return file_error(errno, "create directory", part);
     if (end == std::string::npos) return {};
   }
 }
 
-// An advisory lock on the data directory itself, which needs no lock file. The kernel releases it when the process ends.
+// An advisory lock on the data directory itself, which needs no lock file. The kernel releases it
+// when the process ends.
 class RealDirectoryLock final : public DirectoryLock {
  public:
   explicit RealDirectoryLock(int number) : descriptor_{number} {}
@@ -135,7 +140,8 @@ Descriptor::~Descriptor() {
 Result<std::unique_ptr<RealDisk>> RealDisk::open(const std::string& directory, DiskLanes& lanes) {
   if (directory.empty()) return std::unique_ptr<RealDisk>(new RealDisk(directory, -1, lanes));
   TRY(make_directories(directory));
-  const int root = uninterrupted([&] { return ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
+  const int root =
+      uninterrupted([&] { return ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
   if (root < 0) return file_error(errno, "open directory", directory);
   return std::unique_ptr<RealDisk>(new RealDisk(directory, root, lanes));
 }
@@ -161,20 +167,25 @@ Result<std::string> RealDisk::checked(std::string_view path, bool may_be_root) c
 Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mode, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path)), directory = directory_, mode,
                      &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
-    const int number = uninterrupted([&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
+    const int number = uninterrupted(
+        [&] { return openat(root, name.c_str(), flags_of(mode) | O_CLOEXEC, file_permissions); });
     if (number < 0) return file_error(errno, "open", name);
     auto descriptor = std::make_shared<Descriptor>(number, name, lanes.removals);
     struct stat status{};
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
-    if (!S_ISREG(status.st_mode)) return Error(Errc::invalid_argument, "'" + name + "' is not a file");
-    return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name, status.st_ino);
+    if (!S_ISREG(status.st_mode))
+      return Error(Errc::invalid_argument, "'" + name + "' is not a file");
+    return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name,
+                                      status.st_ino);
   };
   return perform_opening(lanes_.changes, deadline, work);
 }
 
 Result<> RealDisk::rename(std::string_view from, std::string_view to, Time deadline) {
-  const auto work = [root = root_, old_name = TRY(checked(from)), new_name = TRY(checked(to))]() -> Result<> {
-    if (renameat(root, old_name.c_str(), root, new_name.c_str()) != 0) return file_error(errno, "rename", old_name);
+  const auto work = [root = root_, old_name = TRY(checked(from)),
+                     new_name = TRY(checked(to))]() -> Result<> {
+    if (renameat(root, old_name.c_str(), root, new_name.c_str()) != 0)
+      return file_error(errno, "rename", old_name);
     return {};
   };
   return perform(lanes_.changes, deadline, work);
@@ -190,7 +201,8 @@ Result<> RealDisk::remove(std::string_view path, Time deadline) {
 
 Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path))]() -> Result<> {
-    if (mkdirat(root, name.c_str(), directory_permissions) != 0) return file_error(errno, "create directory", name);
+    if (mkdirat(root, name.c_str(), directory_permissions) != 0)
+      return file_error(errno, "create directory", name);
     return {};
   };
   return perform(lanes_.changes, deadline, work);
@@ -198,30 +210,36 @@ Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
 
 Result<> RealDisk::remove_directory(std::string_view path, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path))]() -> Result<> {
-    if (unlinkat(root, name.c_str(), AT_REMOVEDIR) != 0) return file_error(errno, "remove directory", name);
+    if (unlinkat(root, name.c_str(), AT_REMOVEDIR) != 0)
+      return file_error(errno, "remove directory", name);
     return {};
   };
   return perform(lanes_.removals, deadline, work);
 }
 
 Result<std::vector<DirectoryEntry>> RealDisk::list(std::string_view path, Time deadline) {
-  return perform_opening(lanes_.changes, deadline,
-                         [root = root_, name = TRY(checked(path, true))] { return list_now(root, name); });
+  return perform_opening(lanes_.changes, deadline, [root = root_, name = TRY(checked(path, true))] {
+    return list_now(root, name);
+  });
 }
 
 Result<> RealDisk::sync_dir(std::string_view path, Time deadline) {
-  return perform_opening(lanes_.syncs, deadline, [root = root_, delay = lanes_.sync_delay, name = TRY(checked(path, true))] {
-    if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
-    return sync_directory_now(root, name);
-  });
+  return perform_opening(
+      lanes_.syncs, deadline,
+      [root = root_, delay = lanes_.sync_delay, name = TRY(checked(path, true))] {
+        if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
+        return sync_directory_now(root, name);
+      });
 }
 
 Result<DiskSpace> RealDisk::space(Time deadline) {
   TRY(checked("", true));
   return perform(lanes_.reads, deadline, [root = root_]() -> Result<DiskSpace> {
     struct statvfs volume{};
-    if (uninterrupted([&] { return fstatvfs(root, &volume); }) != 0) return file_error(errno, "measure", "data directory");
-    return DiskSpace{.total_bytes = volume.f_blocks * volume.f_frsize, .free_bytes = volume.f_bavail * volume.f_frsize};
+    if (uninterrupted([&] { return fstatvfs(root, &volume); }) != 0)
+      return file_error(errno, "measure", "data directory");
+    return DiskSpace{.total_bytes = volume.f_blocks * volume.f_frsize,
+                     .free_bytes = volume.f_bavail * volume.f_frsize};
   });
 }
 

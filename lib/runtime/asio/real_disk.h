@@ -33,7 +33,9 @@ struct DiskLanes {
     changes.stop();
     syncs.stop();
     reads.stop();
-    completions.deliver();  // This call destroys the tasks that no fiber waits for. Destroying the last task of a file closes its descriptor.
+    // This call destroys the tasks that no fiber waits for. Destroying the last task of a file
+    // closes its descriptor.
+    completions.deliver();
     removals.stop();
   }
 
@@ -49,7 +51,8 @@ struct DiskLanes {
 /// Closing may free the blocks of a removed file, so it runs in the lane for removals.
 class Descriptor {
  public:
-  Descriptor(int number, std::string path, FileLane& removals) : number_(number), path_(std::move(path)), removals_(removals) {}
+  Descriptor(int number, std::string path, FileLane& removals)
+      : number_(number), path_(std::move(path)), removals_(removals) {}
   ~Descriptor();
   Descriptor(const Descriptor&) = delete;
   Descriptor& operator=(const Descriptor&) = delete;
@@ -100,7 +103,8 @@ class RealDisk final : public Disk {
   Result<std::unique_ptr<DirectoryLock>> lock() override;
 
  private:
-  RealDisk(std::string directory, int root, DiskLanes& lanes) : directory_(std::move(directory)), root_(root), lanes_(lanes) {}
+  RealDisk(std::string directory, int root, DiskLanes& lanes)
+      : directory_(std::move(directory)), root_(root), lanes_(lanes) {}
   /// Refuses paths that lead out of the data directory. Errors: invalid_argument, unsupported.
   Result<std::string> checked(std::string_view path, bool may_be_root = false) const;
 

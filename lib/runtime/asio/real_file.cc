@@ -20,13 +20,14 @@ namespace {
 
 // The reactor copies no more than this out of the page cache: all other fibers wait meanwhile.
 constexpr std::size_t largest_immediate_read = 256 * 1024;
-// The reactor copies no more than this into the page cache. That takes it a few microseconds, which is less than it takes to hand
-// the task to a thread and get it back.
+// The reactor copies no more than this into the page cache. That takes it a few microseconds, which
+// is less than it takes to hand the task to a thread and get it back.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
 constexpr std::size_t least_allocated_write = 256 * 1024;
 constexpr std::size_t vectors_at_once = 256;  // This value stays below IOV_MAX, which is 1024.
 
-// A read that gets much less than it asked for, mostly at the end of a file, should not keep all of its buffer in memory.
+// A read that gets much less than it asked for, mostly at the end of a file, should not keep all of
+// its buffer in memory.
 Slice finish(Buffer buffer, std::size_t filled) {
   if (filled < buffer.size() / 2) return Slice::copy_of(buffer.bytes().first(filled));
   return std::move(buffer).freeze(filled);
@@ -34,22 +35,26 @@ Slice finish(Buffer buffer, std::size_t filled) {
 
 enum class Progress { complete, would_block };
 
-/// Reads from the page cache; `filled` grows up to buffer.size(). Only a blocking read can tell where the file ends: Linux 5.9
-/// and 5.10 may return 0 in the middle of a file as well (preadv2(2), BUGS).
+/// Reads from the page cache; `filled` grows up to buffer.size(). Only a blocking read can tell
+/// where the file ends: Linux 5.9 and 5.10 may return 0 in the middle of a file as well
+/// (preadv2(2), BUGS).
 Progress read_cached(int descriptor, std::uint64_t offset, Buffer& buffer, std::size_t& filled) {
   while (filled < buffer.size()) {
     const iovec vector{buffer.data() + filled, buffer.size() - filled};
-    const ssize_t count = preadv2(descriptor, &vector, 1, static_cast<off_t>(offset + filled), RWF_NOWAIT);
-    if (count <= 0) return Progress::would_block;  // If the cause was an error, the blocking read will get the same error and report it.
+    const ssize_t count =
+        preadv2(descriptor, &vector, 1, static_cast<off_t>(offset + filled), RWF_NOWAIT);
+    // If the cause was an error, the blocking read will get the same error and report it.
+    if (count <= 0) return Progress::would_block;
     filled += static_cast<std::size_t>(count);
   }
   return Progress::complete;
 }
 
-Result<Slice> read_rest(const Descriptor& descriptor, std::uint64_t offset, Buffer buffer, std::size_t filled) {
+Result<Slice> read_rest(const Descriptor& descriptor, std::uint64_t offset, Buffer buffer,
+                        std::size_t filled) {
   while (filled < buffer.size()) {
-    const ssize_t count =
-        pread(descriptor.number(), buffer.data() + filled, buffer.size() - filled, static_cast<off_t>(offset + filled));
+    const ssize_t count = pread(descriptor.number(), buffer.data() + filled, buffer.size() - filled,
+                                static_cast<off_t>(offset + filled));
     if (count == 0) break;
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return file_error(errno, "read", descriptor.path());
@@ -58,7 +63,8 @@ Result<Slice> read_rest(const Descriptor& descriptor, std::uint64_t offset, Buff
   return finish(std::move(buffer), filled);
 }
 
-Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::span<const Slice> pieces) {
+Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset,
+                      std::span<const Slice> pieces) {
   std::array<iovec, vectors_at_once> vectors;
   std::size_t index = 0;
   std::size_t skip = 0;  // The number of bytes of pieces[index] that are already written.
@@ -66,11 +72,13 @@ Result<> write_pieces(const Descriptor& descriptor, std::uint64_t offset, std::s
     std::size_t count = 0;
     for (std::size_t i = index; i < pieces.size() && count < vectors.size(); ++i) {
       const Slice piece = i == index ? pieces[i].from(skip) : pieces[i];
-      if (!piece.empty()) vectors[count++] = {const_cast<std::uint8_t*>(piece.data()), piece.size()};
+      if (!piece.empty())
+        vectors[count++] = {const_cast<std::uint8_t*>(piece.data()), piece.size()};
     }
     if (count == 0) return {};
 
-    const ssize_t result = pwritev(descriptor.number(), vectors.data(), static_cast<int>(count), static_cast<off_t>(offset));
+    const ssize_t result = pwritev(descriptor.number(), vectors.data(), static_cast<int>(count),
+                                   static_cast<off_t>(offset));
     if (result < 0 && errno == EINTR) continue;
     if (result < 0) return file_error(errno, "write", descriptor.path());
     if (result == 0) return file_error(EIO, "write", descriptor.path());
@@ -98,7 +106,8 @@ bool is_in_memory(const Descriptor& descriptor) { return is_on(descriptor, TMPFS
 // the allocation fails, the write fails too and reports the error.
 void allocate_for_write(const Descriptor& descriptor, std::uint64_t offset, std::size_t bytes) {
   if (bytes < least_allocated_write || !is_on(descriptor, EXT4_SUPER_MAGIC)) return;
-  static_cast<void>(fallocate(descriptor.number(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset), static_cast<off_t>(bytes)));
+  static_cast<void>(fallocate(descriptor.number(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset),
+                              static_cast<off_t>(bytes)));
 }
 
 }  // namespace
@@ -124,10 +133,12 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
 
   // tmpfs refuses RWF_NOWAIT, although all its data is in the page cache.
   if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
-  if (*in_memory_ && buffer.size() <= largest_immediate_read) return read_rest(*descriptor_, offset, std::move(buffer), filled);
-  return perform(lanes_.reads, deadline, [descriptor = descriptor_, offset, buffer = std::move(buffer), filled]() mutable {
-    return read_rest(*descriptor, offset, std::move(buffer), filled);
-  });
+  if (*in_memory_ && buffer.size() <= largest_immediate_read)
+    return read_rest(*descriptor_, offset, std::move(buffer), filled);
+  return perform(lanes_.reads, deadline,
+                 [descriptor = descriptor_, offset, buffer = std::move(buffer), filled]() mutable {
+                   return read_rest(*descriptor, offset, std::move(buffer), filled);
+                 });
 }
 
 Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) {
@@ -135,22 +146,26 @@ Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces,
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
   std::size_t bytes = 0;
   for (const Slice& piece : pieces) bytes += piece.size();
-  if (bytes <= largest_immediate_write && !descriptor_->has_changes()) return write_pieces(*descriptor_, offset, pieces);
+  if (bytes <= largest_immediate_write && !descriptor_->has_changes())
+    return write_pieces(*descriptor_, offset, pieces);
   std::vector<Slice> kept(pieces.begin(), pieces.end());
-  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), offset, bytes, kept = std::move(kept)] {
-    allocate_for_write(change.file(), offset, bytes);
-    return write_pieces(change.file(), offset, kept);
-  });
+  return perform(lanes_.changes, deadline,
+                 [change = Descriptor::Change(descriptor_), offset, bytes, kept = std::move(kept)] {
+                   allocate_for_write(change.file(), offset, bytes);
+                   return write_pieces(change.file(), offset, kept);
+                 });
 }
 
 Result<> RealFile::sync(Time deadline) {
-  // fdatasync() leaves out only metadata that is not needed to read the data, such as the time of the last change.
+  // fdatasync() leaves out only metadata that is not needed to read the data, such as the time of
+  // the last change.
   const auto work = [descriptor = descriptor_, delay = lanes_.sync_delay]() -> Result<> {
     if (delay > Duration::zero()) std::this_thread::sleep_for(delay);
     if (fdatasync(descriptor->number()) != 0) return file_error(errno, "sync", descriptor->path());
     return {};
   };
-  // On tmpfs the call never waits, and to hand it to a thread would cost many times as much as the call.
+  // On tmpfs the call never waits, and to hand it to a thread would cost many times as much as the
+  // call.
   if (!in_memory_) in_memory_ = is_in_memory(*descriptor_);
   if (*in_memory_ && lanes_.sync_delay == Duration::zero()) {
     TRY(yield());
@@ -160,36 +175,43 @@ Result<> RealFile::sync(Time deadline) {
 }
 
 Result<> RealFile::truncate(std::uint64_t size, Time deadline) {
-  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), size]() -> Result<> {
-    while (ftruncate(change.file().number(), static_cast<off_t>(size)) != 0) {
-      if (errno != EINTR) return file_error(errno, "truncate", change.file().path());
-    }
-    return {};
-  });
+  return perform(lanes_.changes, deadline,
+                 [change = Descriptor::Change(descriptor_), size]() -> Result<> {
+                   while (ftruncate(change.file().number(), static_cast<off_t>(size)) != 0) {
+                     if (errno != EINTR) return file_error(errno, "truncate", change.file().path());
+                   }
+                   return {};
+                 });
 }
 
 // Where the file system cannot allocate, the C library writes a byte into each block.
 Result<> RealFile::allocate(std::uint64_t size, Time deadline) {
-  return perform(lanes_.changes, deadline, [change = Descriptor::Change(descriptor_), size]() -> Result<> {
-    int failure = size == 0 ? 0 : EINTR;
-    while (failure == EINTR) failure = posix_fallocate(change.file().number(), 0, static_cast<off_t>(size));
-    if (failure != 0) return file_error(failure, "allocate", change.file().path());
-    return {};
-  });
+  return perform(lanes_.changes, deadline,
+                 [change = Descriptor::Change(descriptor_), size]() -> Result<> {
+                   int failure = size == 0 ? 0 : EINTR;
+                   while (failure == EINTR)
+                     failure = posix_fallocate(change.file().number(), 0, static_cast<off_t>(size));
+                   if (failure != 0) return file_error(failure, "allocate", change.file().path());
+                   return {};
+                 });
 }
 
 // This check requests no timestamps, because Linux would then update them with the next write.
 Result<> RealFile::check_in_place() {
   struct statx found{};
-  if (statx(AT_FDCWD, whole_path_.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &found) == 0 && found.stx_ino == inode_) return {};
-  return Error(Errc::io_error, "'" + whole_path_ + "' was removed, moved or replaced while it was in use");
+  if (statx(AT_FDCWD, whole_path_.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &found) == 0 &&
+      found.stx_ino == inode_)
+    return {};
+  return Error(Errc::io_error,
+               "'" + whole_path_ + "' was removed, moved or replaced while it was in use");
 }
 
 Result<std::uint64_t> RealFile::size() {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
   struct stat status{};
-  if (fstat(descriptor_->number(), &status) != 0) return file_error(errno, "stat", descriptor_->path());
+  if (fstat(descriptor_->number(), &status) != 0)
+    return file_error(errno, "stat", descriptor_->path());
   return static_cast<std::uint64_t>(status.st_size);
 }
 

@@ -14,8 +14,12 @@ namespace faultline {
 
 class RealFile final : public File {
  public:
-  RealFile(std::shared_ptr<Descriptor> descriptor, DiskLanes& lanes, std::string whole_path, std::uint64_t inode)
-      : descriptor_(std::move(descriptor)), lanes_(lanes), whole_path_(std::move(whole_path)), inode_(inode) {}
+  RealFile(std::shared_ptr<Descriptor> descriptor, DiskLanes& lanes, std::string whole_path,
+           std::uint64_t inode)
+      : descriptor_(std::move(descriptor)),
+        lanes_(lanes),
+        whole_path_(std::move(whole_path)),
+        inode_(inode) {}
 
   Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override;
   Result<> write_at(std::uint64_t offset, std::span<const Slice> pieces, Time deadline) override;

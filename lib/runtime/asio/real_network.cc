@@ -6,18 +6,21 @@
 namespace faultline {
 namespace {
 
-// When a process with an io_uring listener is killed, the port stays in use until the kernel has removed the ring, some
-// milliseconds later. A broker that is restarted at once must not fail because of that.
+// When a process with an io_uring listener is killed, the port stays in use until the kernel has
+// removed the ring, some milliseconds later. A broker that is restarted at once must not fail
+// because of that.
 constexpr Duration bind_timeout = 1s;
 constexpr Duration bind_retry = 20ms;
 
 }  // namespace
 
 Result<std::vector<SocketAddress>> RealNetwork::resolve(const Endpoint& endpoint, Time deadline) {
-  if (endpoint.host.empty()) return Error(Errc::invalid_argument, "no host in '" + to_string(endpoint) + "'");
+  if (endpoint.host.empty())
+    return Error(Errc::invalid_argument, "no host in '" + to_string(endpoint) + "'");
   std::vector<SocketAddress> addresses = numeric_address(endpoint);
   if (!addresses.empty()) return addresses;
-  // If a name server is silent, repeated lookups of the same name wait for one response, and do not take one more thread each.
+  // If a name server is silent, repeated lookups of the same name wait for one response, and do not
+  // take one more thread each.
   const std::string& peer = *asked_for_.insert(to_string(endpoint)).first;
   return perform(name_lookups_, deadline, [endpoint] { return resolve_blocking(endpoint); }, &peer);
 }
@@ -26,7 +29,9 @@ Result<std::unique_ptr<Listener>> RealNetwork::listen_with_retries(const SocketA
   const Time give_up = after(machine_now(), bind_timeout);
   for (;;) {
     Result<std::unique_ptr<Listener>> listener = reactor_.listen(address);
-    if (listener.has_value() || !(listener.error() == Errc::address_in_use) || machine_now() >= give_up) return listener;
+    if (listener.has_value() || !(listener.error() == Errc::address_in_use) ||
+        machine_now() >= give_up)
+      return listener;
     TRY(sleep_until(after(machine_now(), bind_retry)));
   }
 }
@@ -45,9 +50,11 @@ Result<std::unique_ptr<Stream>> RealNetwork::connect(const Endpoint& peer, Time 
     // Each address gets a share of the remaining time, because the first address may never respond.
     const Time now = machine_now();
     const auto left = static_cast<std::int64_t>(addresses.size() - i);
-    const Time attempt_deadline = deadline == no_deadline || now >= deadline ? deadline : now + (deadline - now) / left;
+    const Time attempt_deadline =
+        deadline == no_deadline || now >= deadline ? deadline : now + (deadline - now) / left;
     Result<std::unique_ptr<Stream>> stream = reactor_.connect(addresses[i], attempt_deadline);
-    if (stream.has_value() || stream.error() == Errc::cancelled || machine_now() >= deadline) return stream;
+    if (stream.has_value() || stream.error() == Errc::cancelled || machine_now() >= deadline)
+      return stream;
     last = stream.error();
   }
   return last;

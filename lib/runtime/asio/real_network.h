@@ -14,7 +14,8 @@ namespace faultline {
 
 class RealNetwork final : public Network {
  public:
-  RealNetwork(Reactor& reactor, Completions& completions) : reactor_(reactor), name_lookups_(completions, 2) {}
+  RealNetwork(Reactor& reactor, Completions& completions)
+      : reactor_(reactor), name_lookups_(completions, 2) {}
 
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
@@ -24,8 +25,10 @@ class RealNetwork final : public Network {
   Result<std::unique_ptr<Listener>> listen_with_retries(const SocketAddress& address);
 
   Reactor& reactor_;
-  std::set<std::string> asked_for_;  // The peers that were given by host name instead of by address.
-  FileLane name_lookups_;  // Lookups have their own lane, because a name server that is down blocks a thread for seconds.
+  /// The peers that were given by host name instead of by address.
+  std::set<std::string> asked_for_;
+  /// Lookups have their own lane, because a name server that is down blocks a thread for seconds.
+  FileLane name_lookups_;
 };
 
 }  // namespace faultline

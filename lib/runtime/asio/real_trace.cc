@@ -18,12 +18,17 @@ constexpr mode_t trace_permissions = 0644;
 
 }  // namespace
 
-Result<std::unique_ptr<RealTrace>> RealTrace::open(const std::string& path, TraceLevel level, TraceFormat format,
+Result<std::unique_ptr<RealTrace>> RealTrace::open(const std::string& path, TraceLevel level,
+                                                   TraceFormat format,
                                                    std::int64_t lines_per_second) {
-  if (path.empty()) return std::unique_ptr<RealTrace>(new RealTrace(STDERR_FILENO, false, level, format, lines_per_second));
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, trace_permissions);
+  if (path.empty())
+    return std::unique_ptr<RealTrace>(
+        new RealTrace(STDERR_FILENO, false, level, format, lines_per_second));
+  const int descriptor =
+      ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, trace_permissions);
   if (descriptor < 0) return file_error(errno, "open", path);
-  return std::unique_ptr<RealTrace>(new RealTrace(descriptor, true, level, format, lines_per_second));
+  return std::unique_ptr<RealTrace>(
+      new RealTrace(descriptor, true, level, format, lines_per_second));
 }
 
 RealTrace::~RealTrace() {

@@ -23,8 +23,8 @@ namespace faultline {
 class RealTrace final : public Trace {
  public:
   /// An empty `path` means stderr. Fails if the file cannot be opened.
-  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level, TraceFormat format,
-                                                 std::int64_t lines_per_second);
+  static Result<std::unique_ptr<RealTrace>> open(const std::string& path, TraceLevel level,
+                                                 TraceFormat format, std::int64_t lines_per_second);
   ~RealTrace() override;
 
  private:
@@ -34,7 +34,8 @@ class RealTrace final : public Trace {
     std::int64_t left_out = 0;
   };
 
-  RealTrace(int descriptor, bool owned, TraceLevel level, TraceFormat format, std::int64_t lines_per_second)
+  RealTrace(int descriptor, bool owned, TraceLevel level, TraceFormat format,
+            std::int64_t lines_per_second)
       : descriptor_(descriptor),
         owned_(owned),
         format_(format),

@@ -53,7 +53,9 @@ struct RealWorld::Parts {
   std::unique_ptr<Completions> completions;
   std::unique_ptr<DiskLanes> lanes;
   std::unique_ptr<RealDisk> disk;
-  std::vector<std::unique_ptr<RealDisk>> further_disks;  // These disks are declared before their lanes, because the lanes' threads use the disks' descriptors.
+  // These disks are declared before their lanes, because the lanes' threads use the disks'
+  // descriptors.
+  std::vector<std::unique_ptr<RealDisk>> further_disks;
   std::vector<std::unique_ptr<DiskLanes>> further_lanes;
   std::unique_ptr<RealNetwork> network;
   RealClock clock;
@@ -72,16 +74,18 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   const std::uint64_t seed = TRY(random_seed());
   parts->stacks = std::make_unique<FiberStackPool>();
   parts->reactor = TRY(open_reactor(options.backend, *parts->stacks));
-  parts->trace =
-      TRY(RealTrace::open(options.trace_file, options.trace_level, options.trace_format, options.trace_lines_per_second));
+  parts->trace = TRY(RealTrace::open(options.trace_file, options.trace_level, options.trace_format,
+                                     options.trace_lines_per_second));
   parts->reactor->tasks().set_stopwatch(parts->clock);
-  parts->completions = std::make_unique<Completions>([reactor = parts->reactor.get()] { reactor->wake_from_any_thread(); });
+  parts->completions = std::make_unique<Completions>(
+      [reactor = parts->reactor.get()] { reactor->wake_from_any_thread(); });
   parts->reactor->set_on_wake([completions = parts->completions.get()] { completions->deliver(); });
   parts->lanes = std::make_unique<DiskLanes>(*parts->completions, options.sync_delay);
   parts->disk = TRY(RealDisk::open(options.data_directory, *parts->lanes));
   parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions);
-  parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk, RandomSource(seed), parts->reactor->tasks(),
-                                         *parts->trace, parts->buggify, parts->secrets});
+  parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk,
+                                         RandomSource(seed), parts->reactor->tasks(), *parts->trace,
+                                         parts->buggify, parts->secrets});
   return std::unique_ptr<RealWorld>(new RealWorld(std::move(parts)));
 }
 

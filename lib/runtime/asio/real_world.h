@@ -1,10 +1,12 @@
 // RealWorld provides an Env that uses Boost.Asio's sockets, POSIX files and the machine's clocks.
 //
-// One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h), so that neither a slow disk nor
-// the removal of a large file holds up the network. The reactor is io_uring where the kernel has it and epoll elsewhere, chosen
-// when the world is opened: docs/internals/decisions/0004-real-backend.md.
+// One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h),
+// so that neither a slow disk nor the removal of a large file holds up the network. The reactor is
+// io_uring where the kernel has it and epoll elsewhere, chosen when the world is opened:
+// docs/internals/decisions/0004-real-backend.md.
 //
-// Several worlds may live in one process. This header names neither Asio nor io_uring, so that its users compile quickly.
+// Several worlds may live in one process. This header names neither Asio nor io_uring, so that its
+// users compile quickly.
 #pragma once
 
 #include <cstdint>
@@ -28,10 +30,14 @@ enum class IoBackend : std::uint8_t {
 struct RealOptions {
   IoBackend backend = IoBackend::automatic;
   std::string
-      data_directory;  // The directory and its parents are created if they do not exist. If the path is empty, every call on the disk fails with `unsupported`.
+      // The directory and its parents are created if they do not exist. If the path is empty, every
+      // call on the disk fails with `unsupported`.
+      data_directory;
   TraceLevel trace_level = TraceLevel::warning;
-  std::string trace_file;  // Trace lines are appended to this file, or go to stderr if the path is empty.
-  Duration sync_delay{};  // An extra delay for every sync, which imitates a slower disk in measurements.
+  /// Trace lines are appended to this file, or go to stderr if the path is empty.
+  std::string trace_file;
+  /// An extra delay for every sync, which imitates a slower disk in measurements.
+  Duration sync_delay{};
   /// The limit applies to each kind of event, unless the level is debug.
   std::int64_t trace_lines_per_second = INT64_MAX;
   TraceFormat trace_format = TraceFormat::text;
@@ -54,12 +60,13 @@ class RealWorld {
   /// Errors: any error from opening the directory.
   Result<Disk*> open_disk(const std::string& directory);
 
-  /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for them. An exception that escapes
-  /// a fiber (a failed test assertion) does the same and is rethrown here. May be called again.
+  /// Runs `main` as the first fiber until it returns, then cancels all other fibers and waits for
+  /// them. An exception that escapes a fiber (a failed test assertion) does the same and is
+  /// rethrown here. May be called again.
   void run(std::function<void(Env&)> main);
 
-  /// Suspends until SIGINT or SIGTERM arrives. From the first call on, these signals no longer end the process; those that arrive
-  /// while no fiber waits for them are kept.
+  /// Suspends until SIGINT or SIGTERM arrives. From the first call on, these signals no longer end
+  /// the process; those that arrive while no fiber waits for them are kept.
   /// Returns: the signal's number. Errors: timed_out, cancelled.
   Result<int> wait_signal(Time deadline = no_deadline);
 

@@ -19,7 +19,8 @@ std::vector<SocketAddress> lookup(const Endpoint& endpoint, int flags, int& fail
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = flags | AI_NUMERICSERV;
   addrinfo* list = nullptr;
-  failure = getaddrinfo(endpoint.host.c_str(), std::to_string(endpoint.port).c_str(), &hints, &list);
+  failure =
+      getaddrinfo(endpoint.host.c_str(), std::to_string(endpoint.port).c_str(), &hints, &list);
   if (failure != 0) return {};
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(list, &freeaddrinfo);
   std::vector<SocketAddress> addresses;
@@ -41,7 +42,8 @@ std::vector<SocketAddress> numeric_address(const Endpoint& endpoint) {
 Result<std::vector<SocketAddress>> resolve_blocking(const Endpoint& endpoint) {
   int failure = 0;
   std::vector<SocketAddress> addresses = lookup(endpoint, 0, failure);
-  if (addresses.empty()) return Error(Errc::unreachable, endpoint.host + ": " + gai_strerror(failure));
+  if (addresses.empty())
+    return Error(Errc::unreachable, endpoint.host + ": " + gai_strerror(failure));
   return addresses;
 }
 

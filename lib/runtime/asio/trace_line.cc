@@ -25,7 +25,9 @@ std::string_view name_of(TraceLevel level) {
 // Appends `text`, in quotes unless it is a single word. Line feeds are escaped, so that an event
 // stays on one line whatever a client has put into a name.
 void append_text(std::string& line, std::string_view text) {
-  const auto plain = [](char c) { return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '='; };
+  const auto plain = [](char c) {
+    return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '=';
+  };
   bool word = true;
   for (const char c : text) word = word && plain(c);
   if (word) {
@@ -78,9 +80,11 @@ std::string time_stamp(WallTime time) {
   const year_month_day date{sys_days(day)};
   const hh_mm_ss clock(floor<microseconds>(since_epoch - day));
   std::array<char, sizeof("-9223372036854775808-12-31T23:59:59.999999Z")> stamp{};
-  std::snprintf(stamp.data(), stamp.size(), "%04d-%02u-%02uT%02d:%02d:%02d.%06dZ", static_cast<int>(date.year()),
-                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), static_cast<int>(clock.hours().count()),
-                static_cast<int>(clock.minutes().count()), static_cast<int>(clock.seconds().count()),
+  std::snprintf(stamp.data(), stamp.size(), "%04d-%02u-%02uT%02d:%02d:%02d.%06dZ",
+                static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
+                static_cast<unsigned>(date.day()), static_cast<int>(clock.hours().count()),
+                static_cast<int>(clock.minutes().count()),
+                static_cast<int>(clock.seconds().count()),
                 static_cast<int>(clock.subseconds().count()));
   return stamp.data();
 }
@@ -94,10 +98,15 @@ std::string json_head(WallTime time, const TracePoint& point) {
 
 }  // namespace
 
-std::string trace_line(TraceFormat format, WallTime time, const TracePoint& point, std::span<const TraceField> fields) {
+std::string trace_line(TraceFormat format, WallTime time, const TracePoint& point,
+                       std::span<const TraceField> fields) {
   const bool is_json = format == TraceFormat::json;
-  std::string line =
-      is_json ? json_head(time, point) : time_stamp(time).append(" ").append(name_of(point.level)).append(" ").append(point.name);
+  std::string line = is_json ? json_head(time, point)
+                             : time_stamp(time)
+                                   .append(" ")
+                                   .append(name_of(point.level))
+                                   .append(" ")
+                                   .append(point.name);
   for (const TraceField& field : fields) {
     line.append(is_json ? ",\"" : " ").append(field.key).append(is_json ? "\":" : "=");
     if (field.text.empty()) {

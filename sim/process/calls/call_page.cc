@@ -21,17 +21,23 @@ std::string treatment_text(const CallRow& row) {
 std::string system_calls_as_markdown() {
   std::map<std::pair<std::string, std::string_view>, std::set<std::string>> groups;
   for (const auto& [number, row] : call_table()) {
-    const bool is_conditional = row.treatment == CallRow::Treatment::handled_with_disk || !row.only_if.empty();
-    groups[{treatment_text(row), row.reason}].insert(fmt::format("`{}`{}", name_of_call(number), is_conditional ? "†" : ""));
+    const bool is_conditional =
+        row.treatment == CallRow::Treatment::handled_with_disk || !row.only_if.empty();
+    groups[{treatment_text(row), row.reason}].insert(
+        fmt::format("`{}`{}", name_of_call(number), is_conditional ? "†" : ""));
   }
 
   std::string page =
       "# The system calls of a supervised program\n\n"
-      "`faultline reference system-calls` prints this page from the table of [the supervisor](supervisor.md).\n"
-      "A *native* call goes straight to the kernel, and a *handled* one stops its thread for the supervisor. A call with † is\n"
-      "handled only with some arguments, or only beside a data directory. Any call that is not listed fails with ENOSYS.\n\n"
+      "`faultline reference system-calls` prints this page from the table of [the "
+      "supervisor](supervisor.md).\n"
+      "A *native* call goes straight to the kernel, and a *handled* one stops its thread for the "
+      "supervisor. A call with † is\n"
+      "handled only with some arguments, or only beside a data directory. Any call that is not "
+      "listed fails with ENOSYS.\n\n"
       "| treatment | calls | reason |\n|---|---|---|\n";
-  for (const auto& [key, names] : groups) page += fmt::format("| {} | {} | {} |\n", key.first, fmt::join(names, " "), key.second);
+  for (const auto& [key, names] : groups)
+    page += fmt::format("| {} | {} | {} |\n", key.first, fmt::join(names, " "), key.second);
   return page;
 }
 

@@ -13,7 +13,8 @@ namespace faultline::sim::process {
 namespace {
 
 template <class Part, class... Parameters>
-Outcome pass_arguments(Outcome (Part::*handler)(Thread&, Parameters...), Handlers& handlers, Thread& thread) {
+Outcome pass_arguments(Outcome (Part::*handler)(Thread&, Parameters...), Handlers& handlers,
+                       Thread& thread) {
   [[maybe_unused]] const Arguments arguments = thread.tracee.arguments();
   return [&]<std::size_t... index>(std::index_sequence<index...>) {
     return (handlers.get<Part>().*handler)(thread, static_cast<Parameters>(arguments[index])...);
@@ -42,11 +43,15 @@ class TableBuilder {
   void because(std::string_view reason) { reason_ = reason; }
   void native(Numbers numbers) { add(numbers, {Treatment::native, reason_}); }
   void refuse(int error, Numbers numbers) { add(numbers, {Treatment::refused, reason_, error}); }
-  void refuse_quietly(int error, Numbers numbers) { add(numbers, {Treatment::refused_quietly, reason_, error}); }
-  void handle(long number, CallRow::Handler handler, const std::vector<ArgumentTest>& only_if = {}) {
+  void refuse_quietly(int error, Numbers numbers) {
+    add(numbers, {Treatment::refused_quietly, reason_, error});
+  }
+  void handle(long number, CallRow::Handler handler,
+              const std::vector<ArgumentTest>& only_if = {}) {
     add({number}, {Treatment::handled, reason_, 0, handler, only_if});
   }
-  void handle_with_disk(long number, CallRow::Handler handler, const std::vector<ArgumentTest>& only_if = {}) {
+  void handle_with_disk(long number, CallRow::Handler handler,
+                        const std::vector<ArgumentTest>& only_if = {}) {
     add({number}, {Treatment::handled_with_disk, reason_, 0, handler, only_if});
   }
 
@@ -65,31 +70,36 @@ class TableBuilder {
 
 void add_native_calls(TableBuilder& table) {
   table.because("They change only the program's own memory.");
-  table.native({SYS_brk, SYS_munmap, SYS_mremap, SYS_madvise, SYS_mincore, SYS_msync, SYS_mlock, SYS_mlock2, SYS_munlock,
-                SYS_mlockall, SYS_munlockall, SYS_membarrier, SYS_memfd_create, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
+  table.native({SYS_brk, SYS_munmap, SYS_mremap, SYS_madvise, SYS_mincore, SYS_msync, SYS_mlock,
+                SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier,
+                SYS_memfd_create, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
                 SYS_remap_file_pages, SYS_process_vm_readv, SYS_process_vm_writev});
 
   table.because("They make, change or close descriptors, and do not wait.");
-  table.native({SYS_close, SYS_close_range, SYS_dup, SYS_dup3, SYS_pipe2, SYS_lseek, SYS_eventfd2, SYS_epoll_create1,
-                SYS_epoll_ctl, SYS_socketpair, SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch, SYS_pidfd_open,
-                SYS_pidfd_getfd});
+  table.native({SYS_close, SYS_close_range, SYS_dup, SYS_dup3, SYS_pipe2, SYS_lseek, SYS_eventfd2,
+                SYS_epoll_create1, SYS_epoll_ctl, SYS_socketpair, SYS_inotify_init1,
+                SYS_inotify_add_watch, SYS_inotify_rm_watch, SYS_pidfd_open, SYS_pidfd_getfd});
 
-  table.because("They read directories or deal with attributes, which the simulated disk does not have.");
-  table.native({SYS_fstat,      SYS_newfstatat, SYS_statx,       SYS_statfs,       SYS_fstatfs,     SYS_faccessat,
-                SYS_faccessat2, SYS_readlinkat, SYS_getdents64,  SYS_getcwd,       SYS_chdir,       SYS_fchdir,
-                SYS_fchmod,     SYS_fchmodat,   SYS_fchown,      SYS_fchownat,     SYS_umask,       SYS_getxattr,
-                SYS_lgetxattr,  SYS_fgetxattr,  SYS_setxattr,    SYS_lsetxattr,    SYS_fsetxattr,   SYS_listxattr,
-                SYS_llistxattr, SYS_flistxattr, SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr});
+  table.because(
+      "They read directories or deal with attributes, which the simulated disk does not have.");
+  table.native({SYS_fstat,      SYS_newfstatat,  SYS_statx,        SYS_statfs,      SYS_fstatfs,
+                SYS_faccessat,  SYS_faccessat2,  SYS_readlinkat,   SYS_getdents64,  SYS_getcwd,
+                SYS_chdir,      SYS_fchdir,      SYS_fchmod,       SYS_fchmodat,    SYS_fchown,
+                SYS_fchownat,   SYS_umask,       SYS_getxattr,     SYS_lgetxattr,   SYS_fgetxattr,
+                SYS_setxattr,   SYS_lsetxattr,   SYS_fsetxattr,    SYS_listxattr,   SYS_llistxattr,
+                SYS_flistxattr, SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr});
 
   table.because("They are hints, and make nothing durable.");
   table.native({SYS_fadvise64, SYS_readahead, SYS_sync_file_range, SYS_ioprio_get, SYS_ioprio_set});
 
   table.because("Ids, users and IPC objects are those of the container's own namespaces.");
-  table.native({SYS_getpid,    SYS_getppid,   SYS_gettid,       SYS_getuid,   SYS_geteuid,   SYS_getgid,    SYS_getegid,
-                SYS_getresuid, SYS_getresgid, SYS_getgroups,    SYS_getpgid,  SYS_setpgid,   SYS_getsid,    SYS_setsid,
-                SYS_setuid,    SYS_setgid,    SYS_setreuid,     SYS_setregid, SYS_setresuid, SYS_setresgid, SYS_setgroups,
-                SYS_setfsuid,  SYS_setfsgid,  SYS_capget,       SYS_capset,   SYS_uname,     SYS_shmget,    SYS_shmat,
-                SYS_shmdt,     SYS_shmctl,    SYS_semget,       SYS_semctl,   SYS_msgget,    SYS_msgctl,    SYS_mq_open,
+  table.native({SYS_getpid,    SYS_getppid,   SYS_gettid,       SYS_getuid,    SYS_geteuid,
+                SYS_getgid,    SYS_getegid,   SYS_getresuid,    SYS_getresgid, SYS_getgroups,
+                SYS_getpgid,   SYS_setpgid,   SYS_getsid,       SYS_setsid,    SYS_setuid,
+                SYS_setgid,    SYS_setreuid,  SYS_setregid,     SYS_setresuid, SYS_setresgid,
+                SYS_setgroups, SYS_setfsuid,  SYS_setfsgid,     SYS_capget,    SYS_capset,
+                SYS_uname,     SYS_shmget,    SYS_shmat,        SYS_shmdt,     SYS_shmctl,
+                SYS_semget,    SYS_semctl,    SYS_msgget,       SYS_msgctl,    SYS_mq_open,
                 SYS_mq_unlink, SYS_mq_notify, SYS_mq_getsetattr});
 
   table.because("They read or set attributes of a process or thread.");
@@ -139,7 +149,8 @@ void add_calls_of_machine(TableBuilder& table) {
   table.handle(SYS_timerfd_settime, serve<&Timers::timerfd_settime>);
   table.handle(SYS_timerfd_gettime, serve<&Timers::timerfd_gettime>);
 
-  table.because("The simulated machine has one processor, fixed memory, and random bytes from the seed.");
+  table.because(
+      "The simulated machine has one processor, fixed memory, and random bytes from the seed.");
   table.handle(SYS_getrandom, serve<&Hardware::getrandom>);
   table.handle(SYS_sched_yield, serve<&Hardware::sched_yield>);
   table.handle(SYS_sched_getaffinity, serve<&Hardware::sched_getaffinity>);
@@ -210,7 +221,9 @@ void add_calls_of_transfers(TableBuilder& table) {
   table.handle(SYS_epoll_pwait, serve<&Polls::epoll_pwait>);
   table.handle(SYS_epoll_pwait2, serve<&Polls::epoll_pwait2>);
 
-  table.because("TCP and UDP use the simulated network, and no Unix socket of the real machine can be reached.");
+  table.because(
+      "TCP and UDP use the simulated network, and no Unix socket of the real machine can be "
+      "reached.");
   table.handle(SYS_socket, serve<&Sockets::socket>);
   table.handle(SYS_bind, serve<&Sockets::bind>);
   table.handle(SYS_listen, serve<&Sockets::listen>);
@@ -225,7 +238,9 @@ void add_calls_of_transfers(TableBuilder& table) {
 }
 
 void add_calls_of_files(TableBuilder& table) {
-  table.because("They change the simulated disk or the time of a file, or wait for the other end of a named pipe.");
+  table.because(
+      "They change the simulated disk or the time of a file, or wait for the other end of a named "
+      "pipe.");
   table.handle(SYS_openat, serve<&FileNames::openat>, {{2, O_DIRECTORY | O_PATH, 0}});
   table.handle(SYS_mkdirat, serve<&FileNames::mkdirat>);
   table.handle(SYS_mknodat, serve<&FileNames::mknodat>);
@@ -244,23 +259,26 @@ void add_calls_of_files(TableBuilder& table) {
   table.handle_with_disk(SYS_fdatasync, serve<&DataDirectory::fsync>);
   table.handle(SYS_sync, serve<&DataDirectory::sync>);
   table.handle(SYS_syncfs, serve<&DataDirectory::syncfs>);
-  table.handle_with_disk(SYS_mmap, serve<&DataDirectory::mmap>, {{3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED}});
-  table.handle_with_disk(SYS_mprotect, serve<&DataDirectory::mprotect>, {{2, PROT_WRITE, PROT_WRITE}});
+  table.handle_with_disk(SYS_mmap, serve<&DataDirectory::mmap>,
+                         {{3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED}});
+  table.handle_with_disk(SYS_mprotect, serve<&DataDirectory::mprotect>,
+                         {{2, PROT_WRITE, PROT_WRITE}});
 }
 
 void add_refused_calls(TableBuilder& table) {
   table.because("The C library falls back to an older call.");
-  table.refuse_quietly(ENOSYS,
-                       {SYS_clone3, SYS_rseq, SYS_preadv2, SYS_pwritev2, SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect});
+  table.refuse_quietly(ENOSYS, {SYS_clone3, SYS_rseq, SYS_preadv2, SYS_pwritev2, SYS_pkey_alloc,
+                                SYS_pkey_free, SYS_pkey_mprotect});
 
   table.because("It would continue an interrupted wait in real time.");
   table.refuse_quietly(EINTR, {SYS_restart_syscall});
 
   table.because("The kernel would work or wait where the supervisor cannot see it.");
   table.refuse(ENOSYS,
-               {SYS_io_setup, SYS_io_destroy, SYS_io_submit, SYS_io_cancel, SYS_io_getevents, SYS_io_pgetevents,
-                SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register, SYS_userfaultfd, SYS_futex_waitv, SYS_vmsplice,
-                SYS_openat2, SYS_name_to_handle_at, SYS_open_by_handle_at, SYS_fanotify_init, SYS_fanotify_mark});
+               {SYS_io_setup, SYS_io_destroy, SYS_io_submit, SYS_io_cancel, SYS_io_getevents,
+                SYS_io_pgetevents, SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register,
+                SYS_userfaultfd, SYS_futex_waitv, SYS_vmsplice, SYS_openat2, SYS_name_to_handle_at,
+                SYS_open_by_handle_at, SYS_fanotify_init, SYS_fanotify_mark});
 
   table.because("They expose the real machine, or reach its objects.");
   table.refuse(ENOSYS, {SYS_perf_event_open,
@@ -285,24 +303,29 @@ void add_refused_calls(TableBuilder& table) {
                         SYS_clock_adjtime});
 
   table.because("A sandbox would forbid the calls that the supervisor makes in the program.");
-  table.refuse(ENOSYS, {SYS_seccomp, SYS_landlock_create_ruleset, SYS_landlock_add_rule, SYS_landlock_restrict_self});
+  table.refuse(ENOSYS, {SYS_seccomp, SYS_landlock_create_ruleset, SYS_landlock_add_rule,
+                        SYS_landlock_restrict_self});
 
   table.because("They need privileges that a program in a container does not have.");
-  table.refuse(EPERM,
-               {SYS_ptrace,      SYS_unshare,       SYS_setns,         SYS_chroot,        SYS_pivot_root,     SYS_mount,
-                SYS_umount2,     SYS_mount_setattr, SYS_open_tree,     SYS_move_mount,    SYS_fsopen,         SYS_fsconfig,
-                SYS_fsmount,     SYS_fspick,        SYS_settimeofday,  SYS_clock_settime, SYS_sethostname,    SYS_setdomainname,
-                SYS_syslog,      SYS_acct,          SYS_swapon,        SYS_swapoff,       SYS_reboot,         SYS_vhangup,
-                SYS_init_module, SYS_finit_module,  SYS_delete_module, SYS_kexec_load,    SYS_kexec_file_load});
+  table.refuse(EPERM, {SYS_ptrace,         SYS_unshare,       SYS_setns,         SYS_chroot,
+                       SYS_pivot_root,     SYS_mount,         SYS_umount2,       SYS_mount_setattr,
+                       SYS_open_tree,      SYS_move_mount,    SYS_fsopen,        SYS_fsconfig,
+                       SYS_fsmount,        SYS_fspick,        SYS_settimeofday,  SYS_clock_settime,
+                       SYS_sethostname,    SYS_setdomainname, SYS_syslog,        SYS_acct,
+                       SYS_swapon,         SYS_swapoff,       SYS_reboot,        SYS_vhangup,
+                       SYS_init_module,    SYS_finit_module,  SYS_delete_module, SYS_kexec_load,
+                       SYS_kexec_file_load});
 }
 
 // Newer architectures do not have these system calls.
 void add_legacy_calls([[maybe_unused]] TableBuilder& table) {
 #ifdef __x86_64__
   table.because("They are older forms of native calls, or belong to x86-64.");
-  table.native({SYS_stat,         SYS_lstat,        SYS_access, SYS_readlink,  SYS_getdents, SYS_chmod,      SYS_chown,
-                SYS_lchown,       SYS_utime,        SYS_utimes, SYS_futimesat, SYS_dup2,     SYS_pipe,       SYS_eventfd,
-                SYS_epoll_create, SYS_inotify_init, SYS_fork,   SYS_vfork,     SYS_getpgrp,  SYS_arch_prctl, SYS_modify_ldt});
+  table.native({SYS_stat,         SYS_lstat, SYS_access, SYS_readlink, SYS_getdents,
+                SYS_chmod,        SYS_chown, SYS_lchown, SYS_utime,    SYS_utimes,
+                SYS_futimesat,    SYS_dup2,  SYS_pipe,   SYS_eventfd,  SYS_epoll_create,
+                SYS_inotify_init, SYS_fork,  SYS_vfork,  SYS_getpgrp,  SYS_arch_prctl,
+                SYS_modify_ldt});
 
   table.because("They are older forms of handled calls.");
   table.handle(SYS_open, serve<&FileNames::open>, {{1, O_DIRECTORY | O_PATH, 0}});
@@ -323,10 +346,11 @@ void add_legacy_calls([[maybe_unused]] TableBuilder& table) {
   table.handle(SYS_signalfd, serve<&Signals::signalfd>);
 
   table.because("They are obsolete, or were never implemented.");
-  table.refuse(ENOSYS,
-               {SYS_uselib, SYS_ustat, SYS_sysfs, SYS__sysctl, SYS_iopl, SYS_ioperm, SYS_create_module, SYS_get_kernel_syms,
-                SYS_query_module, SYS_getpmsg, SYS_putpmsg, SYS_afs_syscall, SYS_tuxcall, SYS_security, SYS_set_thread_area,
-                SYS_get_thread_area, SYS_epoll_ctl_old, SYS_epoll_wait_old, SYS_vserver});
+  table.refuse(
+      ENOSYS, {SYS_uselib, SYS_ustat, SYS_sysfs, SYS__sysctl, SYS_iopl, SYS_ioperm,
+               SYS_create_module, SYS_get_kernel_syms, SYS_query_module, SYS_getpmsg, SYS_putpmsg,
+               SYS_afs_syscall, SYS_tuxcall, SYS_security, SYS_set_thread_area, SYS_get_thread_area,
+               SYS_epoll_ctl_old, SYS_epoll_wait_old, SYS_vserver});
 #endif
 }
 

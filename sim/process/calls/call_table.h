@@ -1,4 +1,5 @@
-// The table of system calls. The filter, the dispatch and the page docs/internals/system-calls.md are made from it.
+// The table of system calls. The filter, the dispatch and the page docs/internals/system-calls.md
+// are made from it.
 #pragma once
 
 #include <map>

@@ -12,7 +12,8 @@ Outcome Clocks::clock_gettime(Thread& thread, clockid_t clock, Address result) {
   scheduler_.yield_turn();
   if (clock > CLOCK_TAI) return -EINVAL;
 
-  Duration reading = is_processor_clock(clock) ? thread.process->processor_time : scheduler_.reading_of(clock);
+  Duration reading =
+      is_processor_clock(clock) ? thread.process->processor_time : scheduler_.reading_of(clock);
   if (clock == CLOCK_THREAD_CPUTIME_ID) reading = thread.processor_time;
   return thread.tracee.put(result, timespec_of(reading)) ? 0 : -EFAULT;
 }
@@ -20,7 +21,8 @@ Outcome Clocks::clock_gettime(Thread& thread, clockid_t clock, Address result) {
 Outcome Clocks::gettimeofday(Thread& thread, Address result, Address zone) {
   scheduler_.yield_turn();
   constexpr struct timezone utc{};
-  return std::min(thread.tracee.put_output(result, timeval_of(scheduler_.wall())), thread.tracee.put_output(zone, utc));
+  return std::min(thread.tracee.put_output(result, timeval_of(scheduler_.wall())),
+                  thread.tracee.put_output(zone, utc));
 }
 
 Outcome Clocks::time(Thread& thread, Address result) {
@@ -52,16 +54,19 @@ Outcome Clocks::nanosleep(Thread& thread, Address length, Address rest) {
   return clock_nanosleep(thread, CLOCK_MONOTONIC, 0, length, rest);
 }
 
-Outcome Clocks::clock_nanosleep(Thread& thread, clockid_t clock, int flags, Address time, Address rest) {
+Outcome Clocks::clock_nanosleep(Thread& thread, clockid_t clock, int flags, Address time,
+                                Address rest) {
   scheduler_.yield_turn();
   if (is_processor_clock(clock) || clock > CLOCK_TAI) return -EINVAL;
   if (time == 0) return -EFAULT;
 
   const bool is_absolute = (flags & TIMER_ABSTIME) != 0;
-  const Timeout timeout = scheduler_.timeout_at(thread, time, is_absolute ? std::optional(clock) : std::nullopt);
+  const Timeout timeout =
+      scheduler_.timeout_at(thread, time, is_absolute ? std::optional(clock) : std::nullopt);
   if (timeout.error != 0) return timeout.error;
 
-  if (thread.is_signalled && !is_absolute) thread.tracee.put(rest, timespec_of(timeout.deadline - scheduler_.now()));
+  if (thread.is_signalled && !is_absolute)
+    thread.tracee.put(rest, timespec_of(timeout.deadline - scheduler_.now()));
   return Wait{.deadline = timeout.deadline, .on_timeout = 0, .on_signal = restart_unless_caught};
 }
 

@@ -1,4 +1,5 @@
-// Clocks: the calls that read the time or sleep. Processor time is the simulated time that has passed in a thread's own turns.
+// Clocks: the calls that read the time or sleep. Processor time is the simulated time that has
+// passed in a thread's own turns.
 #pragma once
 
 #include "sim/process/scheduler.h"

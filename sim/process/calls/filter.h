@@ -1,4 +1,5 @@
-// The seccomp filter that decides which system calls stop a thread for the supervisor. It is compiled from call_table.h.
+// The seccomp filter that decides which system calls stop a thread for the supervisor. It is
+// compiled from call_table.h.
 #pragma once
 
 #include <linux/filter.h>

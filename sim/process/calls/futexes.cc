@@ -9,9 +9,11 @@ namespace {
 
 // Returns whether a write to the first word is visible in the second word. All threads are stopped,
 // so no thread sees the test write.
-bool shows_change(const Tracee& first, Address first_word, const Tracee& second, Address second_word) {
+bool shows_change(const Tracee& first, Address first_word, const Tracee& second,
+                  Address second_word) {
   const std::optional<std::uint32_t> value = first.get<std::uint32_t>(first_word);
-  if (!value || second.get<std::uint32_t>(second_word) != value || !first.put(first_word, ~*value)) return false;
+  if (!value || second.get<std::uint32_t>(second_word) != value || !first.put(first_word, ~*value))
+    return false;
 
   const bool has_changed = second.get<std::uint32_t>(second_word) != value;
   first.put(first_word, *value);
@@ -24,7 +26,8 @@ bool waits_on(const Thread& waiter, const Thread& caller, const FutexWait& futex
   const std::optional<FutexWait>& own = waiter.wait.futex;
   if (!own || (own->bits & futex.bits) == 0) return false;
   if (waiter.process == caller.process && own->address == futex.address) return true;
-  if (!own->is_shared || !futex.is_shared || (own->address - futex.address) % page_bytes_min != 0) return false;
+  if (!own->is_shared || !futex.is_shared || (own->address - futex.address) % page_bytes_min != 0)
+    return false;
 
   // One of the two mappings may be read-only.
   return shows_change(caller.tracee, futex.address, waiter.tracee, own->address) ||
@@ -46,20 +49,23 @@ bool meets_condition(std::int32_t value, std::uint32_t encoded) {
 
 }  // namespace
 
-Outcome Futexes::futex(Thread& thread, Address address, int operation, std::uint32_t value, std::uint64_t fourth, Address other,
-                       std::uint32_t last) {
+Outcome Futexes::futex(Thread& thread, Address address, int operation, std::uint32_t value,
+                       std::uint64_t fourth, Address other, std::uint32_t last) {
   scheduler_.step();
   const int command = operation & FUTEX_CMD_MASK;
   const bool has_bits = command == FUTEX_WAIT_BITSET || command == FUTEX_WAKE_BITSET;
-  const FutexWait futex{address, (operation & FUTEX_PRIVATE_FLAG) == 0, has_bits ? last : FUTEX_BITSET_MATCH_ANY, value};
+  const FutexWait futex{address, (operation & FUTEX_PRIVATE_FLAG) == 0,
+                        has_bits ? last : FUTEX_BITSET_MATCH_ANY, value};
   if (address % sizeof value != 0 || futex.bits == 0) return -EINVAL;
 
-  const clockid_t clock = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  const clockid_t clock =
+      (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   const auto count = static_cast<int>(value);
   const auto second_count = static_cast<int>(fourth);
   switch (command) {
     case FUTEX_WAIT: return wait(thread, futex, scheduler_.timeout_at(thread, fourth));
-    case FUTEX_WAIT_BITSET: return wait(thread, futex, scheduler_.timeout_at(thread, fourth, clock));
+    case FUTEX_WAIT_BITSET:
+      return wait(thread, futex, scheduler_.timeout_at(thread, fourth, clock));
     case FUTEX_WAKE:
     case FUTEX_WAKE_BITSET: return wake(thread, futex, std::max(count, 1));
     case FUTEX_REQUEUE:
@@ -86,11 +92,15 @@ Outcome Futexes::wait(const Thread& thread, const FutexWait& futex, const Timeou
   if (present != futex.value) return present ? -EAGAIN : -EFAULT;
 
   const long on_signal = timeout.deadline == no_deadline ? restart_if_asked : restart_unless_caught;
-  return Wait{.deadline = timeout.deadline, .on_timeout = -ETIMEDOUT, .on_signal = on_signal, .futex = futex};
+  return Wait{.deadline = timeout.deadline,
+              .on_timeout = -ETIMEDOUT,
+              .on_signal = on_signal,
+              .futex = futex};
 }
 
 // Returns the waiters that have waited longest.
-std::vector<Thread*> Futexes::waiters_of(const Thread& caller, const FutexWait& futex, int count_max) const {
+std::vector<Thread*> Futexes::waiters_of(const Thread& caller, const FutexWait& futex,
+                                         int count_max) const {
   std::vector<Thread*> waiters;
   for (Thread& thread : scheduler_.threads) {
     if (waits_on(thread, caller, futex)) waiters.push_back(&thread);
@@ -121,7 +131,9 @@ long Futexes::requeue(const Thread& caller, const FutexWait& from, Address to, i
 void Futexes::wake_changed() {
   for (Thread& thread : scheduler_.threads) {
     const std::optional<FutexWait>& futex = thread.wait.futex;
-    if (futex && futex->is_shared && thread.tracee.get<std::uint32_t>(futex->address) != futex->value) Scheduler::wake(thread, 0);
+    if (futex && futex->is_shared &&
+        thread.tracee.get<std::uint32_t>(futex->address) != futex->value)
+      Scheduler::wake(thread, 0);
   }
 }
 

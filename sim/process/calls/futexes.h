@@ -11,8 +11,8 @@ class Futexes {
   explicit Futexes(Scheduler& scheduler) : scheduler_(scheduler) {}
 
   /// Depending on the operation, `fourth` is the address of a timeout or a second count.
-  Outcome futex(Thread& thread, Address address, int operation, std::uint32_t value, std::uint64_t fourth, Address other,
-                std::uint32_t last);
+  Outcome futex(Thread& thread, Address address, int operation, std::uint32_t value,
+                std::uint64_t fourth, Address other, std::uint32_t last);
 
   /// When a thread ends, the kernel changes the futex words of the thread's robust mutexes and of
   /// its thread id. This function wakes the waiters of those words.
@@ -20,7 +20,8 @@ class Futexes {
 
  private:
   Outcome wait(const Thread& thread, const FutexWait& futex, const Timeout& timeout);
-  std::vector<Thread*> waiters_of(const Thread& caller, const FutexWait& futex, int count_max) const;
+  std::vector<Thread*> waiters_of(const Thread& caller, const FutexWait& futex,
+                                  int count_max) const;
   long wake(const Thread& caller, const FutexWait& futex, int count_max);
   long requeue(const Thread& caller, const FutexWait& from, Address to, int count_max);
 

@@ -1,7 +1,7 @@
 // Handlers: creates and connects the parts that serve the system calls of one start of a program.
 //
-// A handler is a member function that takes the thread and the arguments of its call. It has the name of that call, and its
-// source is the manual page of that name.
+// A handler is a member function that takes the thread and the arguments of its call. It has the
+// name of that call, and its source is the manual page of that name.
 #pragma once
 
 #include <tuple>
@@ -40,8 +40,8 @@ struct Handlers {
 
   template <class Part>
   Part& get() {
-    return std::get<Part&>(
-        std::tie(hardware, clocks, timers, futexes, kernel_waits, polls, processes, signals, data, names, sockets, transfers));
+    return std::get<Part&>(std::tie(hardware, clocks, timers, futexes, kernel_waits, polls,
+                                    processes, signals, data, names, sockets, transfers));
   }
 };
 

@@ -8,7 +8,8 @@ namespace faultline::sim::process {
 
 class Hardware {
  public:
-  Hardware(Scheduler& scheduler, RandomStream& entropy) : scheduler_(scheduler), entropy_(entropy) {}
+  Hardware(Scheduler& scheduler, RandomStream& entropy)
+      : scheduler_(scheduler), entropy_(entropy) {}
 
   Outcome getrandom(Thread& thread, Address buffer, std::size_t size);
   Outcome sched_yield(Thread& thread);

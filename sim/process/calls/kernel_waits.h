@@ -1,4 +1,5 @@
-// KernelWaits: the calls that wait for an object which only the kernel knows: file locks, semaphores and message queues.
+// KernelWaits: the calls that wait for an object which only the kernel knows: file locks,
+// semaphores and message queues.
 //
 // The thread tries its call without blocking, and tries again after other threads have run. So only
 // the kernel has to identify the object. The kernel does not know about the waiters, and therefore
@@ -15,9 +16,11 @@ class KernelWaits {
 
   /// Serves any such call that has no timeout.
   Outcome retry(Thread& thread) { return retry_until(thread, {}, 0); }
-  Outcome semtimedop(Thread& thread, int set, Address operations, std::size_t count, Address timeout);
+  Outcome semtimedop(Thread& thread, int set, Address operations, std::size_t count,
+                     Address timeout);
   /// Serves mq_timedsend and mq_timedreceive.
-  Outcome mq_transfer(Thread& thread, int queue, Address message, std::size_t size, std::uint64_t priority, Address time);
+  Outcome mq_transfer(Thread& thread, int queue, Address message, std::size_t size,
+                      std::uint64_t priority, Address time);
   /// Serves the commands of fcntl and ioctl that wait for a lock or ask for signals.
   Outcome fcntl(Thread& thread, int file, int command);
 

@@ -34,7 +34,8 @@ bool poll_now(const Process& process, std::vector<pollfd>& entries, Wait& wait) 
 // The kernel writes the remaining real time into the timeout argument. This function overwrites
 // that value with the remaining simulated time.
 template <class Length>
-Outcome with_time_left(Outcome outcome, const Thread& thread, Address timeout, const Length& given, const Length& left) {
+Outcome with_time_left(Outcome outcome, const Thread& thread, Address timeout, const Length& given,
+                       const Length& left) {
   const bool waits = std::holds_alternative<Wait>(outcome) && !thread.is_signalled;
   thread.tracee.put(timeout, waits ? given : left);
   return outcome;
@@ -42,7 +43,8 @@ Outcome with_time_left(Outcome outcome, const Thread& thread, Address timeout, c
 
 // An interrupted call needs help from the kernel only if the call has its own signal mask.
 Wait poll_wait(const Thread& thread, Time deadline, Address mask = 0) {
-  Wait wait{.deadline = deadline, .on_timeout = 0, .signal_mask = thread.tracee.get<SignalSet>(mask)};
+  Wait wait{
+      .deadline = deadline, .on_timeout = 0, .signal_mask = thread.tracee.get<SignalSet>(mask)};
   if (!wait.signal_mask) wait.on_signal = restart_unless_caught;
   return wait;
 }
@@ -59,16 +61,19 @@ std::optional<long> check_signalfds(Thread& thread, Wait& wait) {
 }
 
 Outcome Polls::poll(Thread& thread, Address entries, unsigned count, int timeout_ms) {
-  return poll_entries(thread, entries, count, poll_wait(thread, deadline_after_ms(thread, timeout_ms)));
+  return poll_entries(thread, entries, count,
+                      poll_wait(thread, deadline_after_ms(thread, timeout_ms)));
 }
 
-Outcome Polls::ppoll(Thread& thread, Address entries, unsigned count, Address timeout, Address mask) {
+Outcome Polls::ppoll(Thread& thread, Address entries, unsigned count, Address timeout,
+                     Address mask) {
   const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
   if (error != 0) return error;
 
   const timespec given = thread.tracee.get<timespec>(timeout).value_or(timespec{});
   Outcome outcome = poll_entries(thread, entries, count, poll_wait(thread, deadline, mask));
-  return with_time_left(std::move(outcome), thread, timeout, given, timespec_of(deadline - scheduler_.now()));
+  return with_time_left(std::move(outcome), thread, timeout, given,
+                        timespec_of(deadline - scheduler_.now()));
 }
 
 Outcome Polls::poll_entries(Thread& thread, Address address, unsigned count, Wait wait) {
@@ -79,13 +84,17 @@ Outcome Polls::poll_entries(Thread& thread, Address address, unsigned count, Wai
   std::vector<pollfd> entries(count);
   const std::size_t bytes = entries.size() * sizeof(pollfd);
   if (!thread.tracee.read(address, entries.data(), bytes)) return -EFAULT;
-  if (poll_now(*thread.process, entries, wait) && !thread.tracee.write(address, entries.data(), bytes)) return -EFAULT;
+  if (poll_now(*thread.process, entries, wait) &&
+      !thread.tracee.write(address, entries.data(), bytes))
+    return -EFAULT;
 
-  const long ready = std::ranges::count_if(entries, [](const pollfd& entry) { return entry.revents != 0; });
+  const long ready =
+      std::ranges::count_if(entries, [](const pollfd& entry) { return entry.revents != 0; });
   return ready > 0 ? Outcome(ready) : std::move(wait);
 }
 
-Outcome Polls::select(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout) {
+Outcome Polls::select(Thread& thread, int count, Address readable, Address writable,
+                      Address exceptional, Address timeout) {
   constexpr long second = 1s / 1us;
   const timeval given = thread.tracee.get<timeval>(timeout).value_or(timeval{});
   const long seconds = std::min<long>(given.tv_sec, INT32_MAX) + given.tv_usec / second;
@@ -93,22 +102,27 @@ Outcome Polls::select(Thread& thread, int count, Address readable, Address writa
   if (!length) return -EINVAL;
 
   const Time deadline = timeout == 0 ? no_deadline : deadline_after(thread, *length);
-  Outcome outcome = select_sets(thread, count, {readable, writable, exceptional}, poll_wait(thread, deadline));
-  return with_time_left(std::move(outcome), thread, timeout, given, timeval_of(deadline - scheduler_.now()));
+  Outcome outcome =
+      select_sets(thread, count, {readable, writable, exceptional}, poll_wait(thread, deadline));
+  return with_time_left(std::move(outcome), thread, timeout, given,
+                        timeval_of(deadline - scheduler_.now()));
 }
 
-Outcome Polls::pselect6(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout,
-                        Address mask_and_size) {
+Outcome Polls::pselect6(Thread& thread, int count, Address readable, Address writable,
+                        Address exceptional, Address timeout, Address mask_and_size) {
   const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
   if (error != 0) return error;
 
   const timespec given = thread.tracee.get<timespec>(timeout).value_or(timespec{});
   const Address mask = thread.tracee.get<Address>(mask_and_size).value_or(0);
-  Outcome outcome = select_sets(thread, count, {readable, writable, exceptional}, poll_wait(thread, deadline, mask));
-  return with_time_left(std::move(outcome), thread, timeout, given, timespec_of(deadline - scheduler_.now()));
+  Outcome outcome = select_sets(thread, count, {readable, writable, exceptional},
+                                poll_wait(thread, deadline, mask));
+  return with_time_left(std::move(outcome), thread, timeout, given,
+                        timespec_of(deadline - scheduler_.now()));
 }
 
-Outcome Polls::select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses, Wait wait) {
+Outcome Polls::select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses,
+                           Wait wait) {
   constexpr std::array<short, 3> asked{POLLIN, POLLOUT, POLLPRI};
   constexpr std::array<short, 3> reported{POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
   scheduler_.step();
@@ -124,10 +138,13 @@ Outcome Polls::select_sets(Thread& thread, int count, const std::array<Address, 
     if (addresses[index] == 0) continue;
     std::vector<std::uint64_t>& set = sets[index];
     set.resize(static_cast<std::size_t>(count + 63) / 64);
-    if (!thread.tracee.read(addresses[index], set.data(), std::span(set).size_bytes())) return -EFAULT;
+    if (!thread.tracee.read(addresses[index], set.data(), std::span(set).size_bytes()))
+      return -EFAULT;
 
     std::vector<pollfd> entries;
-    const auto word_of = [&](int file) -> std::uint64_t& { return set[static_cast<std::size_t>(file) / 64]; };
+    const auto word_of = [&](int file) -> std::uint64_t& {
+      return set[static_cast<std::size_t>(file) / 64];
+    };
     for (int file = 0; file < count; ++file) {
       if ((word_of(file) >> file % 64 & 1) != 0) entries.push_back({file, asked[index], 0});
     }
@@ -154,13 +171,17 @@ Outcome Polls::epoll_wait(Thread& thread, int set, Address events, int capacity,
   return epoll_pwait(thread, set, events, capacity, timeout_ms, 0);
 }
 
-Outcome Polls::epoll_pwait(Thread& thread, int set, Address, int capacity, int timeout_ms, Address mask) {
-  return poll_epoll_set(thread, set, capacity, poll_wait(thread, deadline_after_ms(thread, timeout_ms), mask));
+Outcome Polls::epoll_pwait(Thread& thread, int set, Address, int capacity, int timeout_ms,
+                           Address mask) {
+  return poll_epoll_set(thread, set, capacity,
+                        poll_wait(thread, deadline_after_ms(thread, timeout_ms), mask));
 }
 
-Outcome Polls::epoll_pwait2(Thread& thread, int set, Address, int capacity, Address timeout, Address mask) {
+Outcome Polls::epoll_pwait2(Thread& thread, int set, Address, int capacity, Address timeout,
+                            Address mask) {
   const auto [error, deadline] = scheduler_.timeout_at(thread, timeout);
-  return error != 0 ? error : poll_epoll_set(thread, set, capacity, poll_wait(thread, deadline, mask));
+  return error != 0 ? error
+                    : poll_epoll_set(thread, set, capacity, poll_wait(thread, deadline, mask));
 }
 
 Outcome Polls::poll_epoll_set(Thread& thread, int set, int capacity, Wait wait) {

@@ -1,7 +1,7 @@
 // Polls: the calls that wait for one of several files.
 //
-// The kernel keeps pipes, eventfds, epoll sets and the sockets that stand for connections. The supervisor borrows the program's
-// descriptors, and asks the kernel whether they are ready.
+// The kernel keeps pipes, eventfds, epoll sets and the sockets that stand for connections. The
+// supervisor borrows the program's descriptors, and asks the kernel whether they are ready.
 #pragma once
 
 #include "sim/process/scheduler.h"
@@ -20,16 +20,20 @@ class Polls {
 
   Outcome poll(Thread& thread, Address entries, unsigned count, int timeout_ms);
   Outcome ppoll(Thread& thread, Address entries, unsigned count, Address timeout, Address mask);
-  Outcome select(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout);
-  Outcome pselect6(Thread& thread, int count, Address readable, Address writable, Address exceptional, Address timeout,
-                   Address mask_and_size);
+  Outcome select(Thread& thread, int count, Address readable, Address writable, Address exceptional,
+                 Address timeout);
+  Outcome pselect6(Thread& thread, int count, Address readable, Address writable,
+                   Address exceptional, Address timeout, Address mask_and_size);
   Outcome epoll_wait(Thread& thread, int set, Address events, int capacity, int timeout_ms);
-  Outcome epoll_pwait(Thread& thread, int set, Address events, int capacity, int timeout_ms, Address mask);
-  Outcome epoll_pwait2(Thread& thread, int set, Address events, int capacity, Address timeout, Address mask);
+  Outcome epoll_pwait(Thread& thread, int set, Address events, int capacity, int timeout_ms,
+                      Address mask);
+  Outcome epoll_pwait2(Thread& thread, int set, Address events, int capacity, Address timeout,
+                       Address mask);
 
  private:
   Outcome poll_entries(Thread& thread, Address address, unsigned count, Wait wait);
-  Outcome select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses, Wait wait);
+  Outcome select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses,
+                      Wait wait);
   Outcome poll_epoll_set(Thread& thread, int set, int capacity, Wait wait);
 
   Scheduler& scheduler_;

@@ -24,7 +24,8 @@ constexpr Duration time_slice = 4ms;
 constexpr int spins_max = 3;
 
 void release_vfork_parent(Process& process) {
-  if (Thread* parent = std::exchange(process.vfork_parent, nullptr)) parent->state = Thread::State::ready;
+  if (Thread* parent = std::exchange(process.vfork_parent, nullptr))
+    parent->state = Thread::State::ready;
 }
 
 void mark_ended(Thread& thread) {
@@ -46,7 +47,8 @@ long map_vdso(Tracee& tracee) {
   const Address path = tracee.stack_pointer() - 256;
   tracee.write(path, Vdso::path, std::strlen(Vdso::path) + 1);
   const long file = tracee.call(SYS_openat, AT_FDCWD, path, O_RDWR);
-  const long address = tracee.call(SYS_mmap, 0, Vdso::bytes, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, file, 0);
+  const long address = tracee.call(SYS_mmap, 0, Vdso::bytes, PROT_READ | PROT_WRITE | PROT_EXEC,
+                                   MAP_SHARED, file, 0);
   tracee.call(SYS_close, file);
   tracee.release_start();
   return address;
@@ -54,7 +56,8 @@ long map_vdso(Tracee& tracee) {
 
 // Erlang sometimes waits for another thread in a loop that makes no system calls.
 // Returns the stop status, or nullopt if the thread keeps running.
-std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog, const Scheduler& scheduler) {
+std::optional<int> preempt_if_spinning(Thread& thread, const Watchdog& watchdog,
+                                       const Scheduler& scheduler) {
   constexpr int interrupted = W_STOPCODE(SIGTRAP) | PTRACE_EVENT_STOP << 16;
   thread.tracee.interrupt();
   std::optional<int> status = watchdog.await_thread();
@@ -81,7 +84,8 @@ Result<> Processes::start(const Command* other) {
 }
 
 void Processes::terminate() {
-  if (!scheduler_.end && first_process_ == 0) scheduler_.end = Exit{.signal = SIGTERM};  // Its files are still being restored.
+  // Its files are still being restored.
+  if (!scheduler_.end && first_process_ == 0) scheduler_.end = Exit{.signal = SIGTERM};
   if (scheduler_.end) return;
   ::kill(first_process_, SIGTERM);
   scheduler_.expect_signals();
@@ -97,9 +101,11 @@ void Processes::kill_all() {
 
 // `process` is nullptr if the thread is the first thread of a new process.
 Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
-  Thread& thread = scheduler_.threads.emplace_back(id, process ? std::move(process) : std::make_shared<Process>(id));
+  Thread& thread = scheduler_.threads.emplace_back(
+      id, process ? std::move(process) : std::make_shared<Process>(id));
   thread.tracee.await();
-  if (!thread.process->handle) scheduler_.fail("cannot be followed, because Faultline has too many open files");
+  if (!thread.process->handle)
+    scheduler_.fail("cannot be followed, because Faultline has too many open files");
   if (scheduler_.threads.size() > threads_max)
     scheduler_.fail("has more than " + std::to_string(threads_max) + " threads and processes");
   return thread;
@@ -109,7 +115,8 @@ Thread& Processes::add_thread(pid_t id, std::shared_ptr<Process> process) {
 std::vector<Thread*> Processes::siblings_of(const Thread& thread) const {
   std::vector<Thread*> siblings;
   for (Thread& other : scheduler_.threads | std::views::reverse) {
-    if (&other != &thread && other.process == thread.process && other.state != Thread::State::ended) siblings.push_back(&other);
+    if (&other != &thread && other.process == thread.process && other.state != Thread::State::ended)
+      siblings.push_back(&other);
   }
   return siblings;
 }
@@ -127,8 +134,11 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
       return std::nullopt;
     }
 
-    if (may_end_siblings || thread.spins >= spins_max || !watchdog.is_computing() || thread.tracee.is_stopped()) continue;
-    if (const std::optional<int> status = preempt_if_spinning(thread, watchdog, scheduler_)) return status;
+    if (may_end_siblings || thread.spins >= spins_max || !watchdog.is_computing() ||
+        thread.tracee.is_stopped())
+      continue;
+    if (const std::optional<int> status = preempt_if_spinning(thread, watchdog, scheduler_))
+      return status;
   }
 }
 
@@ -142,7 +152,8 @@ std::optional<int> Processes::reap_siblings_first(Thread& thread) {
   }
 
   const pid_t reported = ::waitpid(thread.tracee.id(), &status, __WALL | WNOHANG);
-  if (reported >= 0 || thread.is_leader()) return reported > 0 ? std::optional(status) : std::nullopt;
+  if (reported >= 0 || thread.is_leader())
+    return reported > 0 ? std::optional(status) : std::nullopt;
 
   // In execve a thread takes over the id of its leader, which disappears without a report.
   for (Thread* leader : siblings_of(thread)) mark_ended(*leader);
@@ -153,7 +164,8 @@ std::optional<int> Processes::reap_siblings_first(Thread& thread) {
 void Processes::on_new_thread(Thread& parent, bool is_vfork) {
   const Arguments arguments = parent.tracee.arguments();
   const std::uint64_t flags = parent.tracee.call_number() == SYS_clone ? arguments[0] : 0;
-  Thread& child = add_thread(parent.tracee.new_thread(), (flags & CLONE_THREAD) != 0 ? parent.process : nullptr);
+  Thread& child = add_thread(parent.tracee.new_thread(),
+                             (flags & CLONE_THREAD) != 0 ? parent.process : nullptr);
   child.process->vdso = parent.process->vdso;
   child.process->signalfd_signals = parent.process->signalfd_signals;
   if ((flags & CLONE_CHILD_CLEARTID) != 0) child.cleared_at_exit = arguments[child_id_argument];
@@ -166,22 +178,28 @@ void Processes::on_new_thread(Thread& parent, bool is_vfork) {
   scheduler_.step();
 }
 
-// The new program finds its vDSO and its first random bytes in the auxiliary vector, after its arguments and its environment.
+// The new program finds its vDSO and its first random bytes in the auxiliary vector, after its
+// arguments and its environment.
 void Processes::on_exec(Thread& thread) {
   Tracee& tracee = thread.tracee;
   // The seccomp filter kills a 32-bit program at its first system call. ldd tries a 32-bit loader,
   // and then continues with the correct loader.
   if (tracee.stack_pointer() <= UINT32_MAX) {
-    if (thread.process->id == first_process_) scheduler_.fail("is built for 32 bits, and Faultline runs only 64-bit programs");
+    if (thread.process->id == first_process_)
+      scheduler_.fail("is built for 32 bits, and Faultline runs only 64-bit programs");
     return;
   }
 
   const long vdso = map_vdso(tracee);
-  if (vdso < 0) return scheduler_.fail("cannot get its clock: it is built for another processor, or has no descriptor left");
+  if (vdso < 0)
+    return scheduler_.fail(
+        "cannot get its clock: it is built for another processor, or has no descriptor left");
   thread.process->vdso = static_cast<Address>(vdso);
   thread.cleared_at_exit = 0;
 
-  const auto word_at = [&](Address address) { return tracee.get<std::uint64_t>(address).value_or(0); };
+  const auto word_at = [&](Address address) {
+    return tracee.get<std::uint64_t>(address).value_or(0);
+  };
   Address entry = tracee.stack_pointer() + 8 * (word_at(tracee.stack_pointer()) + 2);
   while (word_at(entry) != 0) entry += 8;
   for (entry += 8; word_at(entry) != AT_NULL; entry += 16) {
@@ -200,7 +218,8 @@ void Processes::on_exec(Thread& thread) {
 void Processes::on_group_stop(Thread& thread) {
   thread.state = Thread::State::stopped;
   for (Thread* sibling : siblings_of(thread)) {
-    if (sibling->state == Thread::State::waiting && !sibling->wait.result) Scheduler::wake(*sibling);
+    if (sibling->state == Thread::State::waiting && !sibling->wait.result)
+      Scheduler::wake(*sibling);
     if (sibling->state == Thread::State::ready) sibling->is_signalled = true;
   }
   scheduler_.wake_parents();
@@ -209,7 +228,8 @@ void Processes::on_group_stop(Thread& thread) {
 
 void Processes::on_end(Thread& thread, int status) {
   mark_ended(thread);
-  const bool ends_alone = !thread.is_leader() && !WIFSIGNALED(status) && thread.tracee.call_number() == SYS_exit;
+  const bool ends_alone =
+      !thread.is_leader() && !WIFSIGNALED(status) && thread.tracee.call_number() == SYS_exit;
   if (!ends_alone) end_process(thread, status);
 
   // A child may have asked for a signal at the death of its parent.
@@ -233,13 +253,15 @@ void Processes::end_process(Thread& thread, int status) {
   if (process.vdso == 0 && WIFEXITED(status)) {
     scheduler_.end = cannot_start(container_.options().command, WEXITSTATUS(status));
   } else {
-    scheduler_.end = WIFEXITED(status) ? Exit{.status = WEXITSTATUS(status)} : Exit{.signal = WTERMSIG(status)};
+    scheduler_.end =
+        WIFEXITED(status) ? Exit{.status = WEXITSTATUS(status)} : Exit{.signal = WTERMSIG(status)};
   }
 }
 
 void Processes::reap_killed() {
   for (Thread& thread : scheduler_.threads | std::views::reverse) {
-    if (!scheduler_.end && thread.state != Thread::State::ended && !thread.tracee.is_stopped()) on_end(thread, reap(thread));
+    if (!scheduler_.end && thread.state != Thread::State::ended && !thread.tracee.is_stopped())
+      on_end(thread, reap(thread));
   }
 }
 

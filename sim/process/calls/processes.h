@@ -1,4 +1,5 @@
-// Processes: follows the threads and processes of a program from their creation to their end. The source is ptrace(2).
+// Processes: follows the threads and processes of a program from their creation to their end. The
+// source is ptrace(2).
 #pragma once
 
 #include "sim/process/calls/futexes.h"
@@ -10,8 +11,13 @@ namespace faultline::sim::process {
 
 class Processes {
  public:
-  Processes(Scheduler& scheduler, Container& container, Hardware& hardware, Timers& timers, Futexes& futexes)
-      : scheduler_(scheduler), container_(container), hardware_(hardware), timers_(timers), futexes_(futexes) {}
+  Processes(Scheduler& scheduler, Container& container, Hardware& hardware, Timers& timers,
+            Futexes& futexes)
+      : scheduler_(scheduler),
+        container_(container),
+        hardware_(hardware),
+        timers_(timers),
+        futexes_(futexes) {}
 
   /// Serves exit_group and execve, which end the other threads of the process.
   Outcome end_siblings(Thread& thread);
@@ -25,8 +31,8 @@ class Processes {
   void terminate();
   void kill_all();
 
-  /// Waits for a thread that has been resumed. Returns: the status of waitpid(); nothing if the thread does not come back, which
-  /// ends the program.
+  /// Waits for a thread that has been resumed. Returns: the status of waitpid(); nothing if the
+  /// thread does not come back, which ends the program.
   std::optional<int> await_stop(Thread& thread, bool may_end_siblings);
   void on_new_thread(Thread& parent, bool is_vfork);
   void on_exec(Thread& thread);

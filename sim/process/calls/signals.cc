@@ -17,7 +17,9 @@ Outcome Signals::kill(Thread& thread, int, int signal) {
   return Finished{};
 }
 
-Outcome Signals::tgkill(Thread& thread, pid_t, pid_t target, int signal) { return kill(thread, target, signal); }
+Outcome Signals::tgkill(Thread& thread, pid_t, pid_t target, int signal) {
+  return kill(thread, target, signal);
+}
 
 Outcome Signals::signalfd(Thread& thread, int, Address mask) {
   thread.process->signalfd_signals |= thread.tracee.get<SignalSet>(mask).value_or(0);
@@ -43,7 +45,10 @@ Outcome Signals::rt_sigtimedwait(Thread& thread, Address signals, Address, Addre
   if (error != 0) return error;
 
   if ((thread.tracee.pending_signals() & *awaited) != 0) return Native{};
-  return Wait{.deadline = deadline, .on_timeout = -EAGAIN, .on_signal = -EINTR, .awaited_signals = *awaited};
+  return Wait{.deadline = deadline,
+              .on_timeout = -EAGAIN,
+              .on_signal = -EINTR,
+              .awaited_signals = *awaited};
 }
 
 }  // namespace faultline::sim::process

@@ -8,7 +8,8 @@ namespace faultline::sim::process {
 
 class Signals {
  public:
-  Signals(Scheduler& scheduler, Processes& processes) : scheduler_(scheduler), processes_(processes) {}
+  Signals(Scheduler& scheduler, Processes& processes)
+      : scheduler_(scheduler), processes_(processes) {}
 
   /// Serves each call that has the signal as its second argument.
   Outcome kill(Thread& thread, int target, int signal);

@@ -18,8 +18,9 @@ void take_byte(const Descriptor& pipe) {
 }  // namespace
 
 Timers::Timer* Timers::find(Kind kind, const Process* process, std::int64_t id) {
-  const auto found = std::ranges::find_if(
-      timers_, [&](const Timer& timer) { return timer.kind == kind && timer.process == process && timer.id == id; });
+  const auto found = std::ranges::find_if(timers_, [&](const Timer& timer) {
+    return timer.kind == kind && timer.process == process && timer.id == id;
+  });
   return found == timers_.end() ? nullptr : &*found;
 }
 
@@ -48,7 +49,8 @@ Duration Timers::time_left(const Timer& timer) const {
 
 long Timers::get(const Thread& thread, const Timer* timer, Address value) const {
   if (timer == nullptr) return -EINVAL;
-  return thread.tracee.put_output(value, itimerspec{timespec_of(timer->interval), timespec_of(time_left(*timer))});
+  return thread.tracee.put_output(
+      value, itimerspec{timespec_of(timer->interval), timespec_of(time_left(*timer))});
 }
 
 long Timers::set(const Thread& thread, Timer* timer, int flags, Address value, Address before) {
@@ -61,8 +63,8 @@ long Timers::set(const Thread& thread, Timer* timer, int flags, Address value, A
 
   static_assert(TIMER_ABSTIME == TFD_TIMER_ABSTIME);
   const bool is_absolute = (flags & TIMER_ABSTIME) != 0 && *time != Duration{};
-  const Duration reading =
-      is_processor_clock(timer->clock) ? timer->process->processor_time : scheduler_.reading_of(timer->clock);
+  const Duration reading = is_processor_clock(timer->clock) ? timer->process->processor_time
+                                                            : scheduler_.reading_of(timer->clock);
   timer->due = is_absolute ? now_of(*timer) + (*time - reading) : due_after(*timer, *time);
   timer->interval = *interval;
   timer->expirations = 0;
@@ -80,7 +82,8 @@ Outcome Timers::alarm(Thread& thread, unsigned seconds) {
 Outcome Timers::getitimer(Thread& thread, int which, Address value) {
   if (which < ITIMER_REAL || which > ITIMER_PROF) return -EINVAL;
   const Timer& timer = interval_timer(thread, which);
-  return thread.tracee.put_output(value, itimerval{timeval_of(timer.interval), timeval_of(time_left(timer))});
+  return thread.tracee.put_output(
+      value, itimerval{timeval_of(timer.interval), timeval_of(time_left(timer))});
 }
 
 Outcome Timers::setitimer(Thread& thread, int which, Address value, Address before) {
@@ -137,22 +140,26 @@ Outcome Timers::timer_delete(Thread& thread, int id) {
 }
 
 Outcome Timers::timerfd_create(Thread& thread, clockid_t clock, int flags) {
-  const bool is_known = clock == CLOCK_REALTIME || clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME;
+  const bool is_known =
+      clock == CLOCK_REALTIME || clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME;
   if (!is_known || (flags & ~(TFD_NONBLOCK | TFD_CLOEXEC)) != 0) return -EINVAL;
   timers_.remove_if([](const Timer& timer) { return timer.pipe.is_ready(0); });
 
   const Address ends = thread.process->scratch();
   if (const long error = thread.tracee.call(SYS_pipe2, ends, flags)) return error;
-  const auto [reading, writing] = thread.tracee.get<std::array<int, 2>>(ends).value_or(std::array{-1, -1});
+  const auto [reading, writing] =
+      thread.tracee.get<std::array<int, 2>>(ends).value_or(std::array{-1, -1});
   Descriptor pipe = thread.process->borrow(writing);
   thread.tracee.call(SYS_close, writing);
 
-  Timer& timer = timers_.emplace_back(Timer{Kind::file, nullptr, static_cast<std::int64_t>(pipe.status().st_ino), clock});
+  Timer& timer = timers_.emplace_back(
+      Timer{Kind::file, nullptr, static_cast<std::int64_t>(pipe.status().st_ino), clock});
   timer.pipe = std::move(pipe);
   return reading;
 }
 
-Outcome Timers::timerfd_settime(Thread& thread, int file, int flags, Address value, Address before) {
+Outcome Timers::timerfd_settime(Thread& thread, int file, int flags, Address value,
+                                Address before) {
   const Descriptor pipe = thread.process->borrow(file);
   if (!pipe) return -EBADF;
   if (const long error = set(thread, find_file(pipe.status()), flags, value, before)) return error;
@@ -167,8 +174,8 @@ Outcome Timers::timerfd_gettime(Thread& thread, int file, Address value) {
   return pipe ? get(thread, find_file(pipe.status()), value) : -EBADF;
 }
 
-std::optional<long> Timers::read(const Thread& thread, const Descriptor& file, const struct stat& status,
-                                 std::span<const Region> regions) {
+std::optional<long> Timers::read(const Thread& thread, const Descriptor& file,
+                                 const struct stat& status, std::span<const Region> regions) {
   Timer* timer = find_file(status);
   if (timer == nullptr) return std::nullopt;
   if (total_size(regions) < sizeof timer->expirations) return -EINVAL;
@@ -196,7 +203,8 @@ void Timers::expire(Timer& timer, std::uint64_t count) {
 
   // A timer has at most one signal in the queue, and counts the other expirations as overruns.
   const Tracee receiver(timer.signalled_thread != 0 ? timer.signalled_thread : process);
-  const bool is_queued = timer.expirations > 0 && (receiver.pending_signals() & signal_bit(timer.signal)) != 0;
+  const bool is_queued =
+      timer.expirations > 0 && (receiver.pending_signals() & signal_bit(timer.signal)) != 0;
   timer.expirations = is_queued ? timer.expirations + count : count;
   if (is_queued) return;
 
@@ -220,7 +228,8 @@ bool Timers::fire() {
 
     const bool repeats = timer.interval > Duration{};
     const std::int64_t count = repeats ? 1 + (now - timer.due) / timer.interval : 1;
-    timer.due = repeats ? std::max(timer.due + count * timer.interval, now + timer_slack) : no_deadline;
+    timer.due =
+        repeats ? std::max(timer.due + count * timer.interval, now + timer_slack) : no_deadline;
     expire(timer, static_cast<std::uint64_t>(count));
     has_fired = true;
   }
@@ -236,7 +245,8 @@ Time Timers::next_deadline() const {
 }
 
 void Timers::on_exec(const Process& process) {
-  timers_.remove_if([&](const Timer& timer) { return timer.process == &process && timer.kind == Kind::posix; });
+  timers_.remove_if(
+      [&](const Timer& timer) { return timer.process == &process && timer.kind == Kind::posix; });
 }
 
 void Timers::on_end(const Process& process) {

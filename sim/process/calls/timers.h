@@ -1,8 +1,9 @@
 // Timers: alarms, POSIX timers and timerfds in simulated time. A processor-time timer counts the
 // processor time of its whole process.
 //
-// For a timerfd the program gets the reading end of a pipe, which has a byte while the timer has expired. So a timer is known by
-// its inode in any process and under any number, and ends when its last descriptor is closed.
+// For a timerfd the program gets the reading end of a pipe, which has a byte while the timer has
+// expired. So a timer is known by its inode in any process and under any number, and ends when its
+// last descriptor is closed.
 #pragma once
 
 #include <csignal>
@@ -54,7 +55,7 @@ class Timers {
     int signal = 0;
     sigval value{};
     pid_t signalled_thread = 0;  // 0 means that the signal goes to the process.
-    Descriptor pipe{};  // The write end of the pipe.
+    Descriptor pipe{};           // The write end of the pipe.
   };
 
   Timer* find(Kind kind, const Process* process, std::int64_t id);

@@ -31,7 +31,9 @@ namespace {
 // The descriptor number of the first process's raw socket.
 constexpr int raw_socket_number = 3;
 
-std::string with_errno(std::string_view what) { return fmt::format("{} ({})", what, std::strerror(errno)); }
+std::string with_errno(std::string_view what) {
+  return fmt::format("{} ({})", what, std::strerror(errno));
+}
 
 // The C library's resolver returns IPv4 results only if some interface has an address other than
 // 127.0.0.1.
@@ -44,7 +46,8 @@ bool set_up_loopback(in_addr own) {
   std::strcpy(alias.ifr_name, "lo:1");
   const sockaddr_in address{.sin_family = AF_INET, .sin_port = 0, .sin_addr = own, .sin_zero = {}};
   std::memcpy(&alias.ifr_addr, &address, sizeof address);
-  return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 && ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
+  return ::ioctl(socket.number(), SIOCSIFFLAGS, &up) == 0 &&
+         ::ioctl(socket.number(), SIOCSIFADDR, &alias) == 0;
 }
 
 std::string hosts_file(const MachineOptions& options, bool with_other_hosts) {
@@ -73,9 +76,11 @@ std::string request_for(const Command* other) {
 
 Command requested_command(std::string_view request, Command command) {
   if (request.starts_with(argument_tag)) command.arguments.clear();
-  for (std::size_t end = request.find('\0'); end != std::string_view::npos; end = request.find('\0')) {
+  for (std::size_t end = request.find('\0'); end != std::string_view::npos;
+       end = request.find('\0')) {
     if (request.front() == argument_tag) command.arguments.emplace_back(request.substr(1, end - 1));
-    if (request.front() == variable_tag) command.environment.emplace_back(request.substr(1, end - 1));
+    if (request.front() == variable_tag)
+      command.environment.emplace_back(request.substr(1, end - 1));
     request.remove_prefix(end + 1);
   }
   return command;
@@ -83,8 +88,8 @@ Command requested_command(std::string_view request, Command command) {
 
 template <bool has_disk>
 void become_deterministic() {
-  const bool is_ready = ::unshare(CLONE_NEWIPC) == 0 && ::personality(ADDR_NO_RANDOMIZE) >= 0 && trap_counter_reads() &&
-                        install_filter(filter_for(has_disk));
+  const bool is_ready = ::unshare(CLONE_NEWIPC) == 0 && ::personality(ADDR_NO_RANDOMIZE) >= 0 &&
+                        trap_counter_reads() && install_filter(filter_for(has_disk));
   if (!is_ready) ::_exit(errno);
 }
 
@@ -101,8 +106,11 @@ Container::~Container() {
 Result<> Container::open() {
   std::string& directory = options_.command.directory;
   std::error_code failure;
-  const std::string absolute = std::filesystem::canonical(directory.empty() ? "." : directory, failure).string();
-  if (failure) return Error(Errc::not_found, "the program's directory '" + directory + "': " + failure.message());
+  const std::string absolute =
+      std::filesystem::canonical(directory.empty() ? "." : directory, failure).string();
+  if (failure)
+    return Error(Errc::not_found,
+                 "the program's directory '" + directory + "': " + failure.message());
   directory = absolute;
 
   TRY(check_facilities());
@@ -112,18 +120,22 @@ Result<> Container::open() {
   errors_ = TRY(Terminal::open());
   TRY(start_init());
 
-  constexpr long events = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
-                          PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
-  if (::ptrace(PTRACE_SEIZE, init_, nullptr, events) != 0) return refused_by_machine("trace a process", errno);
+  constexpr long events = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE |
+                          PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |
+                          PTRACE_O_EXITKILL;
+  if (::ptrace(PTRACE_SEIZE, init_, nullptr, events) != 0)
+    return refused_by_machine("trace a process", errno);
   root_ = Descriptor(::open(fmt::format("/proc/{}/root", init_).c_str(), O_PATH | O_CLOEXEC));
   vdso_file_ = Descriptor(::open((root_.link() + Vdso::path).c_str(), O_RDWR | O_CLOEXEC));
   raw_socket_ = Process(init_).borrow(raw_socket_number);
-  return vdso_file_ && raw_socket_ ? Result<>() : refused_by_machine("reach the files of its container", errno);
+  return vdso_file_ && raw_socket_ ? Result<>()
+                                   : refused_by_machine("reach the files of its container", errno);
 }
 
 Result<> Container::start_init() {
   int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return Error(Errc::io_error, with_errno("no socket"));
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
+    return Error(Errc::io_error, with_errno("no socket"));
   requests_ = Descriptor(ends[0]);
   {
     const Descriptor other_end(ends[1]);
@@ -137,13 +149,16 @@ Result<> Container::start_init() {
   char report[2048];
   const ssize_t length = TEMP_FAILURE_RETRY(::read(requests_.number(), report, sizeof report));
   if (length <= 0) return refused_by_machine("set up namespaces", ESRCH);
-  return length == 1 ? Result<>() : Error(Errc::unsupported, std::string(report, static_cast<std::size_t>(length)));
+  return length == 1
+             ? Result<>()
+             : Error(Errc::unsupported, std::string(report, static_cast<std::size_t>(length)));
 }
 
 Result<> Container::set_up_namespaces() const {
   const std::string& name = options_.hosts.at(options_.own_host);
   const bool has_network = ::socket(AF_INET, SOCK_RAW, IPPROTO_RAW) == raw_socket_number &&
-                           ::sethostname(name.data(), name.size()) == 0 && set_up_loopback(address_of_host(options_.own_host));
+                           ::sethostname(name.data(), name.size()) == 0 &&
+                           set_up_loopback(address_of_host(options_.own_host));
   if (!has_network) return refused_by_machine("set up a private network", errno);
   return make_files_private(options_, hosts_file(options_, true));
 }
@@ -172,9 +187,12 @@ void Container::serve_as_init(int requests) const {
     const ssize_t length = ::read(0, message.data(), message.size());
     if (length <= 0) break;
 
-    const Command command = requested_command({message.data(), static_cast<std::size_t>(length)}, options_.command);
+    const Command command =
+        requested_command({message.data(), static_cast<std::size_t>(length)}, options_.command);
     const long child = ::syscall(SYS_fork);
-    if (child == 0) execute(command, 1, 2, options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
+    if (child == 0)
+      execute(command, 1, 2,
+              options_.has_disk ? become_deterministic<true> : become_deterministic<false>);
     if (child < 0) break;
   }
   ::_exit(0);
@@ -182,14 +200,16 @@ void Container::serve_as_init(int requests) const {
 
 Result<pid_t> Container::spawn(const Command* other) {
   const std::string request = request_for(other);
-  if (request.size() > request_bytes_max) return Error(Errc::too_large, "a command may have 128 KiB at most");
+  if (request.size() > request_bytes_max)
+    return Error(Errc::too_large, "a command may have 128 KiB at most");
 
   int status = 0;
   ::send(requests_.number(), request.data(), request.size(), MSG_NOSIGNAL);
   while (TEMP_FAILURE_RETRY(::waitpid(init_, &status, __WALL)) == init_ && WIFSTOPPED(status)) {
     unsigned long child = 0;
     if (status >> 16 == PTRACE_EVENT_FORK) ::ptrace(PTRACE_GETEVENTMSG, init_, nullptr, &child);
-    ::ptrace(PTRACE_CONT, init_, nullptr, 0);  // This drops any signal that the program has sent to process 1.
+    // This drops any signal that the program has sent to process 1.
+    ::ptrace(PTRACE_CONT, init_, nullptr, 0);
     if (child != 0) return static_cast<pid_t>(child);
   }
   init_ = -1;
@@ -200,7 +220,8 @@ Result<pid_t> Container::spawn(const Command* other) {
 // the kernel would resolve the link in the real root.
 Result<> Container::set_resolvable(bool resolvable) const {
   const std::string text = hosts_file(options_, resolvable);
-  const Descriptor file(::open((root_.link() + "/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));
+  const Descriptor file(
+      ::open((root_.link() + "/etc/hosts").c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC));
   if (!file || ::write(file.number(), text.data(), text.size()) != std::ssize(text))
     return Error(Errc::io_error, with_errno("the program's /etc/hosts cannot be written"));
 
@@ -223,7 +244,8 @@ std::string Container::take_file(const std::string& name, std::size_t bytes_max)
 
 void Container::note_unknown_host(std::string host) {
   constexpr std::size_t hosts_max = 16;
-  if (!host.empty() && notes.unknown_hosts.size() < hosts_max) notes.unknown_hosts.insert(std::move(host));
+  if (!host.empty() && notes.unknown_hosts.size() < hosts_max)
+    notes.unknown_hosts.insert(std::move(host));
 }
 
 std::optional<Output> Container::output_of(dev_t device) const {

@@ -1,7 +1,9 @@
-// Container: the namespaces in which a supervised program lives, and the first process that holds them open.
+// Container: the namespaces in which a supervised program lives, and the first process that holds
+// them open.
 //
 //   user      gives an ordinary user the right to make the others (users.h)
-//   PID       gives the same process ids in each run. All processes die with the first one, which dies with Faultline
+//   PID       gives the same process ids in each run. All processes die with the first one, which
+//             dies with Faultline
 //   mount     sends the program's changes of files to memory (private_files.h)
 //   network   has no device but the loopback, so nothing reaches a real network
 //   UTS       has the node's host name
@@ -19,7 +21,8 @@
 
 namespace faultline::sim::process {
 
-inline constexpr int container_namespaces = CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS;
+inline constexpr int container_namespaces =
+    CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS;
 
 class Container {
  public:
@@ -53,7 +56,8 @@ class Container {
   /// Returns which of the program's outputs `device` is, or nothing for any other device.
   std::optional<Output> output_of(dev_t device) const;
 
-  /// The inodes of files in the data directory that the program may have written through a mapping, in any of its starts.
+  /// The inodes of files in the data directory that the program may have written through a mapping,
+  /// in any of its starts.
   std::set<ino_t> mapped_files;
   /// The mapped files that the last process renamed or removed, keyed by their former path on the
   /// simulated disk.
@@ -69,7 +73,8 @@ class Container {
   std::shared_ptr<TracerSettings> tracer_;
   Terminal output_;
   Terminal errors_;
-  Descriptor requests_;  // The first byte says that the users are mapped, and each further message asks for a process.
+  /// The first byte says that the users are mapped, and each further message asks for a process.
+  Descriptor requests_;
   Descriptor root_;
   Descriptor vdso_file_;
   Descriptor raw_socket_;

@@ -1,5 +1,6 @@
-// The facilities of Linux that the supervisor needs. Containers and distributions forbid some of them, and a program would then
-// fail in ways that look like its own fault. So each is tried before the first program starts.
+// The facilities of Linux that the supervisor needs. Containers and distributions forbid some of
+// them, and a program would then fail in ways that look like its own fault. So each is tried before
+// the first program starts.
 #pragma once
 
 #include <string_view>
@@ -11,7 +12,7 @@ namespace faultline::sim::process {
 
 struct Facility {
   std::string_view action;  // This text completes the sentence "this machine lets Faultline ...".
-  int error = 0;  // The errno, if the kernel refuses the facility.
+  int error = 0;            // The errno, if the kernel refuses the facility.
 };
 
 /// Tries each facility in a child process. Later calls return the cached results.

@@ -20,7 +20,9 @@ namespace {
 // Every run makes the copies again, so larger files are not copied and stay read-only.
 constexpr off_t copied_file_bytes_max = 16 << 20;
 
-bool is_below(const std::string& path, const std::string& directory) { return path.starts_with(directory + "/"); }
+bool is_below(const std::string& path, const std::string& directory) {
+  return path.starts_with(directory + "/");
+}
 
 bool is_read_only(const std::string& path) {
   struct statvfs mount{};
@@ -45,7 +47,8 @@ class OverlayMaker {
   /// `original` is the directory that `path` named before this class mounted anything. On failure,
   /// returns false and sets errno.
   bool cover(const Descriptor& original, const std::string& path) {
-    const bool has_mounts = std::ranges::any_of(mount_points_, [&](const std::string& point) { return is_below(point, path); });
+    const bool has_mounts = std::ranges::any_of(
+        mount_points_, [&](const std::string& point) { return is_below(point, path); });
     return has_mounts ? rebuild(original, path) : mount_overlay(original, path);
   }
 
@@ -57,16 +60,19 @@ class OverlayMaker {
     copy_attributes(original.status(), upper);
     set_fixed_time(upper);
 
-    const std::string options = fmt::format("lowerdir={},upperdir={},workdir={},userxattr", original.link(), upper, work);
+    const std::string options =
+        fmt::format("lowerdir={},upperdir={},workdir={},userxattr", original.link(), upper, work);
     return ::mount("overlay", path.c_str(), "overlay", MS_NOATIME, options.c_str()) == 0;
   }
 
   bool rebuild(const Descriptor& original, const std::string& path) {
     std::error_code failure;
-    const std::set<std::filesystem::directory_entry> entries(std::filesystem::directory_iterator(original.link(), failure), {});
+    const std::set<std::filesystem::directory_entry> entries(
+        std::filesystem::directory_iterator(original.link(), failure), {});
     if (failure || !mount_empty(path)) return false;
 
-    for (const std::filesystem::directory_entry& entry : entries) copy_entry(entry.path(), path / entry.path().filename());
+    for (const std::filesystem::directory_entry& entry : entries)
+      copy_entry(entry.path(), path / entry.path().filename());
     copy_attributes(original.status(), path);
     set_fixed_time(path);
     return true;
@@ -76,10 +82,13 @@ class OverlayMaker {
   void copy_entry(const std::string& from, const std::string& to) {
     const Descriptor original(::open(from.c_str(), O_PATH | O_NOFOLLOW));
     const struct stat status = original.status();
-    const auto bind_read_only = [&] { ::mount(from.c_str(), to.c_str(), nullptr, MS_BIND | MS_REC, nullptr); };
+    const auto bind_read_only = [&] {
+      ::mount(from.c_str(), to.c_str(), nullptr, MS_BIND | MS_REC, nullptr);
+    };
     std::error_code ignored;
     if (S_ISLNK(status.st_mode)) std::filesystem::copy_symlink(from, to, ignored);
-    if (S_ISDIR(status.st_mode) && ::mkdir(to.c_str(), 0755) == 0 && !cover(original, to)) bind_read_only();
+    if (S_ISDIR(status.st_mode) && ::mkdir(to.c_str(), 0755) == 0 && !cover(original, to))
+      bind_read_only();
     if (!S_ISREG(status.st_mode)) return;
 
     if (status.st_size <= copied_file_bytes_max && std::filesystem::copy_file(from, to, ignored)) {
@@ -98,13 +107,15 @@ class OverlayMaker {
 
 }  // namespace
 
-bool mount_empty(const std::string& path) { return ::mount("tmpfs", path.c_str(), "tmpfs", MS_NOATIME, "size=2g") == 0; }
+bool mount_empty(const std::string& path) {
+  return ::mount("tmpfs", path.c_str(), "tmpfs", MS_NOATIME, "size=2g") == 0;
+}
 
 Result<> make_directories_writable(const std::string& own, const std::string& store) {
   // A parent comes before its children. A mount on the root directory would have no effect.
   std::map<std::string, Descriptor> wanted;
-  for (const char* path :
-       std::initializer_list<const char*>{own.c_str(), "/tmp", "/var/tmp", std::getenv("HOME"), std::getenv("TMPDIR")}) {
+  for (const char* path : std::initializer_list<const char*>{
+           own.c_str(), "/tmp", "/var/tmp", std::getenv("HOME"), std::getenv("TMPDIR")}) {
     Descriptor directory(path != nullptr ? ::open(path, O_PATH | O_DIRECTORY) : -1);
     const std::string real_path = directory.path();
     if (directory && real_path != "/") wanted[real_path] = std::move(directory);
@@ -120,9 +131,10 @@ Result<> make_directories_writable(const std::string& own, const std::string& st
     const std::string reason = std::strerror(errno);
     if (path == "/tmp" && !is_below(own + "/", path)) mount_empty(path);
     if ((path == own || path == "/tmp") && is_read_only(path)) {
-      return Error(Errc::unsupported, fmt::format("this machine refuses an overlay of {} ({}), so the program could not write "
-                                                  "there. Use a directory on another file system",
-                                                  path, reason));
+      return Error(Errc::unsupported,
+                   fmt::format("this machine refuses an overlay of {} ({}), so the program could "
+                               "not write there. Use a directory on another file system",
+                               path, reason));
     }
   }
   return {};

@@ -25,7 +25,9 @@ constexpr std::pair<const char*, std::string_view> fixed_files[] = {
     {"/etc/resolv.conf", ""},
     {"/proc/cpuinfo", "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\n\n"},
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
-    {"/proc/meminfo", "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"},
+    {"/proc/meminfo",
+     "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\nSwapTotal: 0 "
+     "kB\nSwapFree: 0 kB\n"},
     {"/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 1699913600\n"},
     {"/proc/uptime", "86400.00 0.00\n"},
     {"/proc/sys/kernel/random/boot_id", "00000000-0000-4000-8000-000000000000\n"},
@@ -45,7 +47,8 @@ bool replace_file(const char* path, std::string_view text) {
   std::string name = path;
   std::ranges::replace(name, '/', '-');
   const std::string copy = fmt::format("{}/{}", store, name);
-  return create_file(copy, text) && (::mount(copy.c_str(), path, nullptr, MS_BIND, nullptr) == 0 || errno == ENOENT);
+  return create_file(copy, text) &&
+         (::mount(copy.c_str(), path, nullptr, MS_BIND, nullptr) == 0 || errno == ENOENT);
 }
 
 bool hide_real_machine(std::string_view hosts) {
@@ -54,8 +57,10 @@ bool hide_real_machine(std::string_view hosts) {
   ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   // Make these paths read-only. Otherwise a start script that runs as root could change the
   // settings of the real kernel.
-  for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs"}) {
-    if (::mount(path, path, nullptr, MS_BIND | MS_REC, nullptr) == 0 && !make_read_only(path)) return false;
+  for (const char* path :
+       {"/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/proc/fs"}) {
+    if (::mount(path, path, nullptr, MS_BIND | MS_REC, nullptr) == 0 && !make_read_only(path))
+      return false;
   }
   mount_empty("/sys/fs/cgroup");
   mount_empty("/dev/mqueue");
@@ -84,18 +89,22 @@ Result<> put_files_at_paths(const MachineOptions& options) {
     std::filesystem::create_directories(path.parent_path(), ignored);
     const bool exists = std::filesystem::exists(path, ignored);
     if (exists ? replace_file(path.c_str(), text) : create_file(path, text)) continue;
-    return Error(Errc::unsupported, fmt::format("the program cannot be given the file {}: create an empty one there", name));
+    return Error(
+        Errc::unsupported,
+        fmt::format("the program cannot be given the file {}: create an empty one there", name));
   }
   return {};
 }
 
 bool add_own_files(const MachineOptions& options) {
   // The file becomes a mount point, so that it cannot be removed.
-  const bool has_vdso = create_file(Vdso::path, std::string(Vdso::bytes, '\0')) && ::chmod(Vdso::path, 0666) == 0 &&
+  const bool has_vdso = create_file(Vdso::path, std::string(Vdso::bytes, '\0')) &&
+                        ::chmod(Vdso::path, 0666) == 0 &&
                         ::mount(Vdso::path, Vdso::path, nullptr, MS_BIND, nullptr) == 0;
   if (!has_vdso || ::mkdir(files_directory, 0755) != 0) return false;
   for (const auto& [name, text] : options.files) {
-    if (!is_path(name) && !create_file(fmt::format("{}/{}", files_directory, name), text)) return false;
+    if (!is_path(name) && !create_file(fmt::format("{}/{}", files_directory, name), text))
+      return false;
   }
   set_fixed_time(files_directory);
   return !options.has_disk || (::mkdir(data_directory, 0755) == 0 && mount_empty(data_directory));
@@ -115,12 +124,14 @@ void set_fixed_time(const std::string& path) {
 }
 
 bool make_read_only(const char* path) {
-  mount_attr read_only{.attr_set = MOUNT_ATTR_RDONLY, .attr_clr = 0, .propagation = MS_PRIVATE, .userns_fd = 0};
+  mount_attr read_only{
+      .attr_set = MOUNT_ATTR_RDONLY, .attr_clr = 0, .propagation = MS_PRIVATE, .userns_fd = 0};
   return ::mount_setattr(AT_FDCWD, path, AT_RECURSIVE, &read_only, sizeof read_only) == 0;
 }
 
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts) {
-  if (!make_read_only("/") || !mount_empty(store)) return refused_by_machine("mount private files", errno);
+  if (!make_read_only("/") || !mount_empty(store))
+    return refused_by_machine("mount private files", errno);
   TRY(make_directories_writable(options.command.directory, store));
   TRY(put_files_at_paths(options));
   if (hide_real_machine(hosts) && mount_empty(store) && add_own_files(options)) return {};

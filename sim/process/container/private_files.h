@@ -15,7 +15,8 @@ namespace faultline::sim::process {
 
 /// Sets up the program's view of the files. Also creates the vDSO file, the directory for the
 /// machine's `files`, and an empty file system for its data directory.
-/// Requires: this process has a mount namespace of its own. `hosts`: the text of /etc/hosts. Errors: unsupported.
+/// Requires: this process has a mount namespace of its own. `hosts`: the text of /etc/hosts.
+/// Errors: unsupported.
 Result<> make_files_private(const MachineOptions& options, std::string_view hosts);
 
 // On failure, these two functions return false and set errno.

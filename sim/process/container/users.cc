@@ -25,7 +25,8 @@ std::string identity_map(const std::string& file) {
 Result<> map_users(pid_t child, const std::string& user) {
   const passwd* named = user.empty() ? nullptr : ::getpwnam(user.c_str());
   if (named == nullptr && !user.empty())
-    return Error(Errc::not_found, "this machine has no user '" + user + "'; most servers also run as 'nobody'");
+    return Error(Errc::not_found,
+                 "this machine has no user '" + user + "'; most servers also run as 'nobody'");
 
   const std::string folder = fmt::format("/proc/{}/", child);
   const auto map = [&](const std::string& file, id_t inside, id_t outside) {
@@ -33,8 +34,9 @@ Result<> map_users(pid_t child, const std::string& user) {
     write_file(folder + "setgroups", "deny");
     return write_file(folder + file, fmt::format("{} {} 1", inside, outside));
   };
-  const bool is_mapped = map("uid_map", named != nullptr ? named->pw_uid : ::geteuid(), ::geteuid()) &&
-                         map("gid_map", named != nullptr ? named->pw_gid : ::getegid(), ::getegid());
+  const bool is_mapped =
+      map("uid_map", named != nullptr ? named->pw_uid : ::geteuid(), ::geteuid()) &&
+      map("gid_map", named != nullptr ? named->pw_gid : ::getegid(), ::getegid());
   return is_mapped ? Result<>() : refused_by_machine("map its user into a namespace", errno);
 }
 

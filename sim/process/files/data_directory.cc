@@ -28,14 +28,16 @@ long failed_call(const Error& error) {
 bool may_write(Thread& thread, const Descriptor& file) {
   const std::string path = file.path();
   thread.tracee.write(thread.process->scratch(), path.c_str(), path.size() + 1);
-  return thread.tracee.call(SYS_faccessat2, AT_FDCWD, thread.process->scratch(), W_OK, AT_EACCESS) == 0;
+  return thread.tracee.call(SYS_faccessat2, AT_FDCWD, thread.process->scratch(), W_OK,
+                            AT_EACCESS) == 0;
 }
 
 std::string path_below(const std::string& directory, const std::string& name) {
   return directory.empty() ? name : directory + "/" + name;
 }
 
-DataDirectory::DataDirectory(Env& env, Container& container, Scheduler& scheduler, Condition& changed)
+DataDirectory::DataDirectory(Env& env, Container& container, Scheduler& scheduler,
+                             Condition& changed)
     : env_(env),
       container_(container),
       scheduler_(scheduler),
@@ -49,13 +51,15 @@ std::optional<std::string> DataDirectory::path_of(const Descriptor& file) const 
   const struct stat status = file.status();
   if (!holds(status) || (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode))) return std::nullopt;
   const std::string seen = file.path();
-  if (!seen.ends_with(" (deleted)")) return seen.substr(std::min(seen.size(), std::string_view(data_directory).size() + 1));
+  if (!seen.ends_with(" (deleted)"))
+    return seen.substr(std::min(seen.size(), std::string_view(data_directory).size() + 1));
 
   // The name by which the file was opened is gone, but the file has another name.
   std::error_code ignored;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(copy_, ignored)) {
     struct stat other{};
-    const bool is_same = ::lstat(entry.path().c_str(), &other) == 0 && other.st_ino == status.st_ino;
+    const bool is_same =
+        ::lstat(entry.path().c_str(), &other) == 0 && other.st_ino == status.st_ino;
     if (is_same) return entry.path().string().substr(copy_.size() + 1);
   }
   return std::nullopt;
@@ -65,11 +69,13 @@ Outcome DataDirectory::read(Thread& thread, const Descriptor& file, std::span<co
                             std::optional<off_t> position) {
   const std::optional<std::string> path = path_of(file);
   const bool is_readable = (::fcntl(file.number(), F_GETFL) & (O_WRONLY | O_PATH)) == 0;
-  if (!path || !is_readable || container_.mapped_files.contains(file.status().st_ino)) return Native{};
+  if (!path || !is_readable || container_.mapped_files.contains(file.status().st_ino))
+    return Native{};
 
   const std::size_t wanted = std::min(total_size(regions), transfer_bytes_max);
   const Result<std::unique_ptr<File>> opened = env_.disk.open(*path, OpenMode::read, no_deadline);
-  const Result<Slice> bytes = opened ? (*opened)->read_at(offset_in(file, position), wanted, no_deadline) : opened.error();
+  const Result<Slice> bytes =
+      opened ? (*opened)->read_at(offset_in(file, position), wanted, no_deadline) : opened.error();
   if (!bytes) return failed_call(bytes.error());
 
   const long count = thread.tracee.scatter(regions, as_text(bytes->bytes()));
@@ -77,7 +83,8 @@ Outcome DataDirectory::read(Thread& thread, const Descriptor& file, std::span<co
   return count;
 }
 
-Outcome DataDirectory::write(const Descriptor& file, std::string bytes, std::optional<off_t> position) {
+Outcome DataDirectory::write(const Descriptor& file, std::string bytes,
+                             std::optional<off_t> position) {
   const std::optional<std::string> path = path_of(file);
   const int flags = ::fcntl(file.number(), F_GETFL);
   if (!path || (flags & O_ACCMODE) == O_RDONLY) return -EBADF;
@@ -91,13 +98,15 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes, std::opt
   const Result<std::unique_ptr<File>> opened = env_.disk.open(*path, OpenMode::write, no_deadline);
   if (!opened) return failed_call(opened.error());
   const Slice piece = Slice::copy_of(bytes);
-  if (const Result<> written = (*opened)->write_at(offset, std::span(&piece, 1), no_deadline); !written) {
+  if (const Result<> written = (*opened)->write_at(offset, std::span(&piece, 1), no_deadline);
+      !written) {
     // After a partial append, Linux returns the number of bytes written. It reports the error only
     // at the program's next write.
     const Result<std::uint64_t> size = (*opened)->size();
     if (!size || *size <= std::max(size_before, offset)) return failed_call(written.error());
     bytes.resize(*size - offset);
-    if (written.error() != Errc::no_space) errors_due_[status.st_ino] = failed_call(written.error());
+    if (written.error() != Errc::no_space)
+      errors_due_[status.st_ino] = failed_call(written.error());
   }
 
   const long result = position ? ::pwrite(file.number(), bytes.data(), bytes.size(), *position)
@@ -109,21 +118,25 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes, std::opt
   return (flags & O_DSYNC) != 0 ? sync_file(*path, result) : result;
 }
 
-long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t size, bool takes_space) {
+long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t size,
+                           bool takes_space) {
   const std::optional<std::string> path = path_of(file);
   const struct stat status = file.status();
-  if (!path || !S_ISREG(status.st_mode) || static_cast<std::uint64_t>(status.st_size) == size) return 0;
+  if (!path || !S_ISREG(status.st_mode) || static_cast<std::uint64_t>(status.st_size) == size)
+    return 0;
   if (size > file_bytes_max) return -EFBIG;
   const bool is_open = (::fcntl(file.number(), F_GETFL) & O_PATH) == 0;
   if (!is_open && !may_write(thread, file)) return -EACCES;
 
   const Result<std::unique_ptr<File>> opened = env_.disk.open(*path, OpenMode::write, no_deadline);
   if (!opened) return failed_call(opened.error());
-  const Result<> resized = takes_space ? (*opened)->allocate(size, no_deadline) : (*opened)->truncate(size, no_deadline);
+  const Result<> resized =
+      takes_space ? (*opened)->allocate(size, no_deadline) : (*opened)->truncate(size, no_deadline);
   return resized ? 0 : failed_call(resized.error());
 }
 
-// The call returns `result` when the sync has succeeded. Another thread may rename or remove the file meanwhile.
+// The call returns `result` when the sync has succeeded. Another thread may rename or remove the
+// file meanwhile.
 Outcome DataDirectory::start_sync(std::function<Result<>()> sync, long result) {
   const auto ended = std::make_shared<std::optional<long>>();
   syncs_.spawn("sync", [this, result, ended, sync = std::move(sync)] {
@@ -137,7 +150,8 @@ Outcome DataDirectory::start_sync(std::function<Result<>()> sync, long result) {
 Outcome DataDirectory::sync_file(const std::string& path, long result) {
   Result<std::unique_ptr<File>> opened = env_.disk.open(path, OpenMode::write, no_deadline);
   if (!opened) return failed_call(opened.error());
-  return start_sync([file = std::shared_ptr(*std::move(opened))] { return file->sync(no_deadline); }, result);
+  return start_sync(
+      [file = std::shared_ptr(*std::move(opened))] { return file->sync(no_deadline); }, result);
 }
 
 Outcome DataDirectory::fsync(Thread& thread, int file) {
@@ -174,7 +188,8 @@ Outcome DataDirectory::syncfs(Thread& thread, int file) {
   return opened.status().st_dev == device_ ? sync(thread) : 0;
 }
 
-Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int protection, int, int file) {
+Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int protection, int,
+                            int file) {
   const Descriptor opened = thread.process->borrow(file);
   const struct stat status = opened.status();
   if (!holds(status) || (::fcntl(opened.number(), F_GETFL) & O_ACCMODE) != O_RDWR) return Native{};
@@ -201,8 +216,10 @@ Outcome DataDirectory::mprotect(Thread& thread, Address address, std::size_t siz
   for (std::string line; std::getline(mappings, line);) {
     std::pair<Address, Address> range;
     ino_t inode = 0;
-    const bool is_shared = std::sscanf(line.c_str(), "%lx-%lx %*3cs %*x %*s %lu", &range.first, &range.second, &inode) == 3;
-    if (is_shared && overlaps(range) && line.find(data_directory) != std::string::npos) container_.mapped_files.insert(inode);
+    const bool is_shared = std::sscanf(line.c_str(), "%lx-%lx %*3cs %*x %*s %lu", &range.first,
+                                       &range.second, &inode) == 3;
+    if (is_shared && overlaps(range) && line.find(data_directory) != std::string::npos)
+      container_.mapped_files.insert(inode);
   }
   return Native{};
 }

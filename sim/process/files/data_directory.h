@@ -1,10 +1,13 @@
-// DataDirectory: the directory of a supervised program whose files are on the node's simulated disk.
+// DataDirectory: the directory of a supervised program whose files are on the node's simulated
+// disk.
 //
-// The kernel keeps a copy of the directory in memory, so that opening, listing, locking and mapping files work as they are. Each
-// call that changes a file or a name goes to the simulated disk first, and fails if that fails. Reads come from the simulated
-// disk, and syncs go only there. At each start the copy is made anew from what the simulated disk has kept.
+// The kernel keeps a copy of the directory in memory, so that opening, listing, locking and mapping
+// files work as they are. Each call that changes a file or a name goes to the simulated disk first,
+// and fails if that fails. Reads come from the simulated disk, and syncs go only there. At each
+// start the copy is made anew from what the simulated disk has kept.
 //
-// A sync blocks only its own thread. Any other call holds up the whole program for as long as the disk takes.
+// A sync blocks only its own thread. Any other call holds up the whole program for as long as the
+// disk takes.
 // docs/testing/servers.md lists what is not modelled.
 #pragma once
 
@@ -48,12 +51,14 @@ class DataDirectory {
 
   /// Without `position`, these two functions use the file's current offset.
   /// Requires: `file` is a regular file for which holds() is true.
-  Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions, std::optional<off_t> position);
+  Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions,
+               std::optional<off_t> position);
   Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position);
   /// Changes only the simulated disk, if the file is there. Returns: 0 or -errno.
   long resize(Thread& thread, const Descriptor& file, std::uint64_t size, bool takes_space);
 
-  // --- data_directory_names.cc: each changes the simulated disk if the name is there, and carries out the thread's call ---
+  // --- data_directory_names.cc: each changes the simulated disk if the name is there, and carries
+  // out the thread's call ---
 
   long create(Thread& thread, const FileName& name, mode_t type);
   long link(Thread& thread, const FileName& from, const FileName& to);
@@ -71,7 +76,8 @@ class DataDirectory {
   Outcome start_sync(std::function<Result<>()> sync, long result);
   Result<> sync_tree(const std::string& path);
   void keep_mapped_content(const FileName& name, const std::string& path);
-  long after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist);
+  long after_change(Thread& thread, const Result<>& changed, const std::string& path,
+                    bool is_to_exist);
 
   // data_directory_restore.cc
   Result<> restore_directory(const std::string& path);
@@ -89,14 +95,16 @@ class DataDirectory {
   // Volatile.
   /// The next write to each of these files fails, because the previous write was cut short.
   std::map<ino_t, long> errors_due_;
-  std::set<std::pair<Address, Address>> read_only_mappings_;  // These ranges of some process could become writable.
-  Time retries_end_;                                          // A failed read is retried until this time.
+  /// These ranges of some process could become writable.
+  std::set<std::pair<Address, Address>> read_only_mappings_;
+  Time retries_end_;  // A failed read is retried until this time.
   TaskGroup syncs_;
 };
 
 /// Converts an error of the simulated disk to -errno.
 long failed_call(const Error& error);
-/// Asks the kernel whether the thread may change the file or directory. The simulated disk knows no owners.
+/// Asks the kernel whether the thread may change the file or directory. The simulated disk knows no
+/// owners.
 bool may_write(Thread& thread, const Descriptor& file);
 /// Joins two parts of a path on the simulated disk, whose root is "".
 std::string path_below(const std::string& directory, const std::string& name);

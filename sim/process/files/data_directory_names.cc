@@ -1,4 +1,5 @@
-// The calls that change names in the data directory. Symbolic links, sockets and named pipes exist only in the kernel's copy.
+// The calls that change names in the data directory. Symbolic links, sockets and named pipes exist
+// only in the kernel's copy.
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -10,13 +11,16 @@ namespace {
 
 // Returns whether a disk fault caused the error. The kernel detects all other errors itself, and
 // reports the correct errno.
-bool is_of_disk(const Error& error) { return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only; }
+bool is_of_disk(const Error& error) {
+  return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only;
+}
 
 bool is_on_disk(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
 
 bool has_entries(const FileName& name) {
   std::error_code ignored;
-  return S_ISDIR(name.status().st_mode) && !std::filesystem::is_empty(name.directory.link() + "/" + name.name, ignored);
+  return S_ISDIR(name.status().st_mode) &&
+         !std::filesystem::is_empty(name.directory.link() + "/" + name.name, ignored);
 }
 
 }  // namespace
@@ -31,14 +35,16 @@ std::optional<std::string> DataDirectory::path_of(const FileName& name) const {
 void DataDirectory::keep_mapped_content(const FileName& name, const std::string& path) {
   container_.former_mapped_files.erase(path);
   if (!container_.mapped_files.contains(name.status().st_ino)) return;
-  container_.former_mapped_files[path] = Descriptor(::openat(name.directory.number(), name.name.c_str(), O_PATH | O_CLOEXEC));
+  container_.former_mapped_files[path] =
+      Descriptor(::openat(name.directory.number(), name.name.c_str(), O_PATH | O_CLOEXEC));
 }
 
 long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
   const std::optional<std::string> path = path_of(name);
   const bool is_new = path && is_on_disk(type) && name.suits(type) && name.status().st_nlink == 0;
   if (!is_new || !may_write(thread, name.directory)) return thread.tracee.carry_out();
-  if (S_ISDIR(type)) return after_change(thread, env_.disk.create_directory(*path, no_deadline), *path, true);
+  if (S_ISDIR(type))
+    return after_change(thread, env_.disk.create_directory(*path, no_deadline), *path, true);
 
   // If the file was created despite an error, the next attempt finds an empty file.
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
@@ -48,7 +54,8 @@ long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
 long DataDirectory::link(Thread& thread, const FileName& from, const FileName& to) {
   const std::optional<std::string> source = path_of(from);
   const std::optional<std::string> target = path_of(to);
-  if (!target || to.status().st_nlink > 0 || !may_write(thread, to.directory)) return thread.tracee.carry_out();
+  if (!target || to.status().st_nlink > 0 || !may_write(thread, to.directory))
+    return thread.tracee.carry_out();
 
   // An O_TMPFILE file, which is linked through /proc, does not exist on the simulated disk.
   if (!source) return -EXDEV;
@@ -59,25 +66,32 @@ long DataDirectory::link(Thread& thread, const FileName& from, const FileName& t
 
 long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directory) {
   const std::optional<std::string> path = path_of(name);
-  const bool can_go = path && is_on_disk(name.status().st_mode) && name.suits(name.status().st_mode) && !has_entries(name);
+  const bool can_go = path && is_on_disk(name.status().st_mode) &&
+                      name.suits(name.status().st_mode) && !has_entries(name);
   if (!can_go || !may_write(thread, name.directory)) return thread.tracee.carry_out();
 
   keep_mapped_content(name, *path);
-  const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline) : env_.disk.remove(*path, no_deadline);
+  const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline)
+                                        : env_.disk.remove(*path, no_deadline);
   return after_change(thread, removed, *path, false);
 }
 
-long DataDirectory::rename(Thread& thread, const FileName& from, const FileName& to, unsigned flags) {
+long DataDirectory::rename(Thread& thread, const FileName& from, const FileName& to,
+                           unsigned flags) {
   const std::optional<std::string> source = path_of(from);
   const std::optional<std::string> target = path_of(to);
-  if (!source || !target || *source == *target || from.status().st_nlink == 0) return thread.tracee.carry_out();
+  if (!source || !target || *source == *target || from.status().st_nlink == 0)
+    return thread.tracee.carry_out();
   if (!from.suits(from.status().st_mode) || !to.suits(from.status().st_mode)) return -ENOTDIR;
-  if (flags != 0 && flags != RENAME_NOREPLACE) return -EINVAL;  // Behave like a file system that does not support the other flags.
+  // Behave like a file system that does not support the other flags.
+  if (flags != 0 && flags != RENAME_NOREPLACE) return -EINVAL;
 
   const bool replaces = to.status().st_nlink > 0;
   const bool is_other_type = S_ISDIR(from.status().st_mode) != S_ISDIR(to.status().st_mode);
-  const bool is_refused = replaces && (flags == RENAME_NOREPLACE || is_other_type || has_entries(to));
-  if (is_refused || !may_write(thread, from.directory) || !may_write(thread, to.directory)) return thread.tracee.carry_out();
+  const bool is_refused =
+      replaces && (flags == RENAME_NOREPLACE || is_other_type || has_entries(to));
+  if (is_refused || !may_write(thread, from.directory) || !may_write(thread, to.directory))
+    return thread.tracee.carry_out();
 
   if (!is_on_disk(from.status().st_mode)) return remove(thread, to, false);
   keep_mapped_content(from, *source);
@@ -86,12 +100,15 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
 
 // A failed change may still have taken effect on the simulated disk. In that case the kernel must
 // make the same change.
-long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path, bool is_to_exist) {
+long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path,
+                                 bool is_to_exist) {
   if (changed || !is_of_disk(changed.error())) return thread.tracee.carry_out();
 
-  const Result<std::vector<DirectoryEntry>> entries = env_.disk.list(parent_path(path), no_deadline);
+  const Result<std::vector<DirectoryEntry>> entries =
+      env_.disk.list(parent_path(path), no_deadline);
   const std::string name = std::filesystem::path(path).filename();
-  if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist) thread.tracee.carry_out();
+  if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist)
+    thread.tracee.carry_out();
   return failed_call(changed.error());
 }
 

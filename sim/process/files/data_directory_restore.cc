@@ -19,8 +19,12 @@ constexpr Duration retries_timeout = 2s;
 // Returns whether the file had different bytes at that offset.
 Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
   std::string old(bytes.size(), '\0');
-  if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 && old == bytes) return false;
-  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) == std::ssize(bytes)) return true;
+  if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 &&
+      old == bytes)
+    return false;
+  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) ==
+      std::ssize(bytes))
+    return true;
   return Error(Errc::io_error, "the program's files do not fit into memory");
 }
 
@@ -35,7 +39,8 @@ Result<> DataDirectory::restore() {
   std::vector<std::string> earlier = std::exchange(container_.notes.damage, {});
   TRY(restore_directory(""));
   container_.former_mapped_files.clear();
-  if (container_.notes.damage.empty() || container_.notes.written_bytes == 0) container_.notes.damage = std::move(earlier);
+  if (container_.notes.damage.empty() || container_.notes.written_bytes == 0)
+    container_.notes.damage = std::move(earlier);
   return {};
 }
 
@@ -52,7 +57,8 @@ void DataDirectory::adopt(const std::string& path) const {
 Result<> DataDirectory::restore_directory(const std::string& path) {
   namespace fs = std::filesystem;
   Result<std::vector<DirectoryEntry>> entries = env_.disk.list(path, no_deadline);
-  for (; !entries; entries = env_.disk.list(path, no_deadline)) TRY(sleep_until(env_.clock.now() + retry_pause));
+  for (; !entries; entries = env_.disk.list(path, no_deadline))
+    TRY(sleep_until(env_.clock.now() + retry_pause));
 
   const bool is_wiped = path.empty() && entries->empty();
   std::error_code failure;
@@ -64,17 +70,21 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
     const std::string name = old.path().filename();
     const auto kept = std::ranges::find(*entries, name, &DirectoryEntry::name);
     const bool was_on_disk = fs::is_directory(status) || fs::is_regular_file(status);
-    const bool stays = kept == entries->end() ? fs::is_symlink(status) && !is_wiped
-                                              : was_on_disk && kept->is_directory == fs::is_directory(status);
+    const bool stays = kept == entries->end()
+                           ? fs::is_symlink(status) && !is_wiped
+                           : was_on_disk && kept->is_directory == fs::is_directory(status);
     if (stays) continue;
 
     fs::remove_all(old.path(), failure);
     if (was_on_disk) container_.notes.damage.push_back(path_below(path, name) + " was gone");
   }
-  if (failure) return Error(Errc::io_error, "the program's data directory cannot be written: " + failure.message());
+  if (failure)
+    return Error(Errc::io_error,
+                 "the program's data directory cannot be written: " + failure.message());
 
   for (const DirectoryEntry& entry : *entries)
-    TRY(entry.is_directory ? restore_directory(path_below(path, entry.name)) : restore_file(path_below(path, entry.name)));
+    TRY(entry.is_directory ? restore_directory(path_below(path, entry.name))
+                           : restore_file(path_below(path, entry.name)));
   touch(Descriptor(::open(copy.c_str(), O_PATH | O_CLOEXEC)), scheduler_.wall());
   return {};
 }
@@ -99,7 +109,8 @@ Result<> DataDirectory::restore_file(const std::string& path) {
   const std::uint64_t size = TRY(file->size());
 
   if (exists) ::chmod(name.c_str(), old.st_mode | S_IRUSR | S_IWUSR);
-  const Descriptor copy(::open(name.c_str(), exists ? O_RDWR | O_CLOEXEC : O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  const Descriptor copy(
+      ::open(name.c_str(), exists ? O_RDWR | O_CLOEXEC : O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (exists) ::chmod(name.c_str(), old.st_mode);
   const bool has_changed = TRY(copy_content(*file, size, copy));
   touch(copy, exists ? duration_of(old.st_mtim).value_or(Duration{}) : scheduler_.wall());

@@ -16,7 +16,8 @@ FileName final_name(const Container& container, std::string path) {
     FileName name = find_name(container, path);
     if (!S_ISLNK(name.status().st_mode)) return name;
     std::error_code ignored;
-    path = name.directory.path() / std::filesystem::read_symlink(name.directory.link() + "/" + name.name, ignored);
+    path = name.directory.path() /
+           std::filesystem::read_symlink(name.directory.link() + "/" + name.name, ignored);
   }
   return {};
 }
@@ -34,7 +35,9 @@ Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags
   const bool is_exclusive = creates && (flags & O_EXCL) != 0;
   if (!file && creates) {
     const bool follows = !is_exclusive && (flags & O_NOFOLLOW) == 0;
-    return create(thread, follows ? final_name(container_, absolute) : find_name(container_, absolute), S_IFREG);
+    return create(thread,
+                  follows ? final_name(container_, absolute) : find_name(container_, absolute),
+                  S_IFREG);
   }
   if (!file || is_exclusive) return Native{};
 
@@ -42,7 +45,8 @@ Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags
   if (leads_to_host(file, status)) return -EACCES;
   if (S_ISFIFO(status.st_mode)) return open_pipe(thread, file, directory, path, flags);
   if (!S_ISREG(status.st_mode) || (flags & O_TRUNC) == 0) return Native{};
-  if (!data_.holds(status) || (flags & O_ACCMODE) == O_RDONLY) return resize(thread, file, 0, false);
+  if (!data_.holds(status) || (flags & O_ACCMODE) == O_RDONLY)
+    return resize(thread, file, 0, false);
 
   // The simulated disk must not change if the kernel refuses to open the file.
   const long opened = thread.tracee.call(SYS_openat, directory, path, flags & ~O_TRUNC);
@@ -63,7 +67,8 @@ void FileNames::meet_pipe_partners(const Descriptor& pipe, int access) {
     if (!other.call || !other.call->pipe_end) continue;
     const struct stat status = other.call->pipe_end.status();
     const int other_access = access_mode_of(other.call->pipe_end) == O_RDONLY ? O_RDONLY : O_WRONLY;
-    if (status.st_dev != own.st_dev || status.st_ino != own.st_ino || other_access == access) continue;
+    if (status.st_dev != own.st_dev || status.st_ino != own.st_ino || other_access == access)
+      continue;
 
     other.call->has_pipe_partner = true;
     if (other.state == Thread::State::waiting) Scheduler::wake(other);
@@ -72,7 +77,8 @@ void FileNames::meet_pipe_partners(const Descriptor& pipe, int access) {
 
 // A thread that waits in open() already counts as a reader or a writer (fifo(7)), so the supervisor
 // holds the pipe open on the thread's behalf.
-Outcome FileNames::open_pipe(Thread& thread, const Descriptor& pipe, int directory, Address path, int flags) {
+Outcome FileNames::open_pipe(Thread& thread, const Descriptor& pipe, int directory, Address path,
+                             int flags) {
   scheduler_.step();
   Call& call = *thread.call;
   const int access = flags & O_ACCMODE;
@@ -86,7 +92,8 @@ Outcome FileNames::open_pipe(Thread& thread, const Descriptor& pipe, int directo
     const std::optional<long> opened = thread.tracee.try_without_blocking();
     if (opened >= 0) meet_pipe_partners(pipe, access);
     if (opened) return *opened;
-    call.pipe_end = Descriptor(::open(pipe.link().c_str(), (access == O_RDONLY ? O_RDONLY : O_RDWR) | O_NONBLOCK | O_CLOEXEC));
+    call.pipe_end = Descriptor(::open(
+        pipe.link().c_str(), (access == O_RDONLY ? O_RDONLY : O_RDWR) | O_NONBLOCK | O_CLOEXEC));
   }
   return Wait{.on_signal = restart_if_asked};
 }
@@ -96,7 +103,9 @@ long FileNames::create(Thread& thread, const FileName& name, mode_t type) {
   if (result < 0) return result;
 
   touch(name.directory, scheduler_.wall());
-  touch(Descriptor(::openat(name.directory.number(), name.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)), scheduler_.wall());
+  touch(Descriptor(
+            ::openat(name.directory.number(), name.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)),
+        scheduler_.wall());
   return result;
 }
 
@@ -114,7 +123,8 @@ Outcome FileNames::symlinkat(Thread& thread, Address, int directory, Address pat
   return create(thread, name_at(thread, directory, path), S_IFLNK);
 }
 
-Outcome FileNames::linkat(Thread& thread, int from_directory, Address from, int to_directory, Address to) {
+Outcome FileNames::linkat(Thread& thread, int from_directory, Address from, int to_directory,
+                          Address to) {
   const FileName target = name_at(thread, to_directory, to);
   const long result = data_.link(thread, name_at(thread, from_directory, from), target);
   if (result == 0) touch(target.directory, scheduler_.wall());
@@ -128,7 +138,8 @@ Outcome FileNames::unlinkat(Thread& thread, int directory, Address path, int fla
   return result;
 }
 
-Outcome FileNames::renameat2(Thread& thread, int from_directory, Address from, int to_directory, Address to, unsigned flags) {
+Outcome FileNames::renameat2(Thread& thread, int from_directory, Address from, int to_directory,
+                             Address to, unsigned flags) {
   const FileName source = name_at(thread, from_directory, from);
   const FileName target = name_at(thread, to_directory, to);
   if (const long error = data_.rename(thread, source, target, flags)) return error;
@@ -138,7 +149,8 @@ Outcome FileNames::renameat2(Thread& thread, int from_directory, Address from, i
   return 0;
 }
 
-Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Address times, int flags) {
+Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Address times,
+                             int flags) {
   using Times = std::array<timespec, 2>;
   Times wanted = thread.tracee.get<Times>(times).value_or(Times{{{0, UTIME_NOW}, {0, UTIME_NOW}}});
   if (wanted[0].tv_nsec != UTIME_NOW && wanted[1].tv_nsec != UTIME_NOW) return Native{};
@@ -156,7 +168,8 @@ Outcome FileNames::utimensat(Thread& thread, int directory, Address path, Addres
 
 long FileNames::resize(Thread& thread, const Descriptor& file, off_t size, bool takes_space) {
   if (size < 0) return -EINVAL;
-  if (const long error = data_.resize(thread, file, static_cast<std::uint64_t>(size), takes_space)) return error;
+  if (const long error = data_.resize(thread, file, static_cast<std::uint64_t>(size), takes_space))
+    return error;
 
   const long result = thread.tracee.carry_out();
   if (result >= 0) touch(file, scheduler_.wall());
@@ -169,7 +182,8 @@ Outcome FileNames::truncate(Thread& thread, Address path, off_t size) {
 
 Outcome FileNames::ftruncate(Thread& thread, int file, off_t size) {
   const Descriptor opened = thread.process->borrow(file);
-  return access_mode_of(opened) == O_RDONLY ? Outcome(Native{}) : resize(thread, opened, size, false);
+  return access_mode_of(opened) == O_RDONLY ? Outcome(Native{})
+                                            : resize(thread, opened, size, false);
 }
 
 Outcome FileNames::fallocate(Thread& thread, int file, int mode, off_t offset, off_t length) {
@@ -181,8 +195,12 @@ Outcome FileNames::fallocate(Thread& thread, int file, int mode, off_t offset, o
   // The simulated disk reserves no space after the end of a file, and has no holes.
   if (mode != 0) return mode == FALLOC_FL_KEEP_SIZE ? 0 : -EOPNOTSUPP;
   // The kernel's copy is only extended, so the zeros take no memory.
-  if (const long error = data_.resize(thread, opened, static_cast<std::uint64_t>(offset + length), true)) return error;
-  if (offset + length > opened.status().st_size && ::ftruncate(opened.number(), offset + length) != 0) return -errno;
+  if (const long error =
+          data_.resize(thread, opened, static_cast<std::uint64_t>(offset + length), true))
+    return error;
+  if (offset + length > opened.status().st_size &&
+      ::ftruncate(opened.number(), offset + length) != 0)
+    return -errno;
   touch(opened, scheduler_.wall());
   return 0;
 }

@@ -1,5 +1,6 @@
-// FileNames: the calls that open files or change names. They give files simulated times, keep the data directory and the
-// simulated disk in step, and let the two ends of a named pipe wait for each other.
+// FileNames: the calls that open files or change names. They give files simulated times, keep the
+// data directory and the simulated disk in step, and let the two ends of a named pipe wait for each
+// other.
 #pragma once
 
 #include "sim/process/files/data_directory.h"
@@ -17,22 +18,37 @@ class FileNames {
   Outcome symlinkat(Thread& thread, Address target, int directory, Address path);
   Outcome linkat(Thread& thread, int from_directory, Address from, int to_directory, Address to);
   Outcome unlinkat(Thread& thread, int directory, Address path, int flags);
-  Outcome renameat2(Thread& thread, int from_directory, Address from, int to_directory, Address to, unsigned flags);
+  Outcome renameat2(Thread& thread, int from_directory, Address from, int to_directory, Address to,
+                    unsigned flags);
   Outcome utimensat(Thread& thread, int directory, Address path, Address times, int flags);
   Outcome truncate(Thread& thread, Address path, off_t size);
   Outcome ftruncate(Thread& thread, int file, off_t size);
   Outcome fallocate(Thread& thread, int file, int mode, off_t offset, off_t length);
 
   // The older forms, which not every architecture has.
-  Outcome open(Thread& thread, Address path, int flags) { return openat(thread, AT_FDCWD, path, flags); }
-  Outcome creat(Thread& thread, Address path) { return open(thread, path, O_WRONLY | O_CREAT | O_TRUNC); }
+  Outcome open(Thread& thread, Address path, int flags) {
+    return openat(thread, AT_FDCWD, path, flags);
+  }
+  Outcome creat(Thread& thread, Address path) {
+    return open(thread, path, O_WRONLY | O_CREAT | O_TRUNC);
+  }
   Outcome mkdir(Thread& thread, Address path) { return mkdirat(thread, AT_FDCWD, path); }
-  Outcome mknod(Thread& thread, Address path, mode_t mode) { return mknodat(thread, AT_FDCWD, path, mode); }
-  Outcome symlink(Thread& thread, Address target, Address path) { return symlinkat(thread, target, AT_FDCWD, path); }
-  Outcome link(Thread& thread, Address from, Address to) { return linkat(thread, AT_FDCWD, from, AT_FDCWD, to); }
+  Outcome mknod(Thread& thread, Address path, mode_t mode) {
+    return mknodat(thread, AT_FDCWD, path, mode);
+  }
+  Outcome symlink(Thread& thread, Address target, Address path) {
+    return symlinkat(thread, target, AT_FDCWD, path);
+  }
+  Outcome link(Thread& thread, Address from, Address to) {
+    return linkat(thread, AT_FDCWD, from, AT_FDCWD, to);
+  }
   Outcome unlink(Thread& thread, Address path) { return unlinkat(thread, AT_FDCWD, path, 0); }
-  Outcome rmdir(Thread& thread, Address path) { return unlinkat(thread, AT_FDCWD, path, AT_REMOVEDIR); }
-  Outcome rename(Thread& thread, Address from, Address to) { return renameat(thread, AT_FDCWD, from, AT_FDCWD, to); }
+  Outcome rmdir(Thread& thread, Address path) {
+    return unlinkat(thread, AT_FDCWD, path, AT_REMOVEDIR);
+  }
+  Outcome rename(Thread& thread, Address from, Address to) {
+    return renameat(thread, AT_FDCWD, from, AT_FDCWD, to);
+  }
   Outcome renameat(Thread& thread, int from_directory, Address from, int to_directory, Address to) {
     return renameat2(thread, from_directory, from, to_directory, to, 0);
   }

@@ -15,16 +15,17 @@ namespace {
 // /proc/self would refer to the supervisor, so these links are read from the thread's own directory
 // in /proc.
 std::string without_own_links(const Thread& thread, std::string path) {
-  constexpr std::pair<std::string_view, std::string_view> aliases[] = {{"/proc/self/", ""},     {"/proc/thread-self/", ""},
-                                                                       {"/dev/fd/", "fd/"},     {"/dev/stdin", "fd/0"},
-                                                                       {"/dev/stdout", "fd/1"}, {"/dev/stderr", "fd/2"}};
+  constexpr std::pair<std::string_view, std::string_view> aliases[] = {
+      {"/proc/self/", ""},    {"/proc/thread-self/", ""}, {"/dev/fd/", "fd/"},
+      {"/dev/stdin", "fd/0"}, {"/dev/stdout", "fd/1"},    {"/dev/stderr", "fd/2"}};
   for (const auto& [prefix, meaning] : aliases) {
     if (!path.starts_with(prefix)) continue;
     const std::string below = std::string(meaning) + path.substr(prefix.size());
     const std::string link = below.substr(0, below.find('/', below.starts_with("fd/") ? 3 : 0));
 
     std::error_code ignored;
-    const std::string target = std::filesystem::read_symlink("/proc/" + std::to_string(thread.tracee.id()) + "/" + link, ignored);
+    const std::string target = std::filesystem::read_symlink(
+        "/proc/" + std::to_string(thread.tracee.id()) + "/" + link, ignored);
     const bool has_name = target.starts_with('/') && !target.ends_with(" (deleted)");
     return has_name ? target + below.substr(link.size()) : "";
   }
@@ -35,9 +36,10 @@ std::string without_own_links(const Thread& thread, std::string path) {
 bool is_harmless_device(dev_t device) {
   const unsigned number = minor(device);
   switch (major(device)) {
-    case 1: return number == 3 || number == 5 || (number >= 7 && number <= 9);  // null, zero, full, random and urandom
-    case 5: return number == 0 || number == 2;                                  // tty and ptmx
-    case 136: return true;                                                      // pseudo-terminals
+    // null, zero, full, random and urandom
+    case 1: return number == 3 || number == 5 || (number >= 7 && number <= 9);
+    case 5: return number == 0 || number == 2;  // tty and ptmx
+    case 136: return true;                      // pseudo-terminals
     default: return false;
   }
 }
@@ -48,7 +50,9 @@ std::string path_at(const Thread& thread, int directory, Address path) {
   std::string text = thread.tracee.text_at(path, PATH_MAX);
   if (text.empty()) return text;
   if (text.front() != '/')
-    text = (directory == AT_FDCWD ? "/proc/self/cwd/" : "/dev/fd/" + std::to_string(directory) + "/") + text;
+    text =
+        (directory == AT_FDCWD ? "/proc/self/cwd/" : "/dev/fd/" + std::to_string(directory) + "/") +
+        text;
   return without_own_links(thread, std::move(text));
 }
 
@@ -57,7 +61,8 @@ Descriptor find_file(const Container& container, const std::string& path) {
   for (;;) {
     // Resolving ".." fails with EAGAIN if any process on the machine renames or mounts something at
     // the same time.
-    Descriptor file(static_cast<int>(::syscall(SYS_openat2, container.root().number(), path.c_str(), &how, sizeof how)));
+    Descriptor file(static_cast<int>(
+        ::syscall(SYS_openat2, container.root().number(), path.c_str(), &how, sizeof how)));
     if (file || errno != EAGAIN) return file;
   }
 }
@@ -71,7 +76,8 @@ struct stat FileName::status() const {
 FileName find_name(const Container& container, const std::string& path) {
   const std::string trimmed = path.substr(0, path.find_last_not_of('/') + 1);
   const std::size_t name_begin = trimmed.rfind('/') + 1;
-  return {find_file(container, trimmed.substr(0, name_begin)), trimmed.substr(name_begin), path.ends_with('/')};
+  return {find_file(container, trimmed.substr(0, name_begin)), trimmed.substr(name_begin),
+          path.ends_with('/')};
 }
 
 bool leads_to_host(const Descriptor& file, const struct stat& status) {

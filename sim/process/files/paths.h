@@ -11,8 +11,8 @@
 
 namespace faultline::sim::process {
 
-/// Reads the path argument of a call, which is relative to the descriptor `directory`. Returns: an absolute path; empty if the
-/// file can have none.
+/// Reads the path argument of a call, which is relative to the descriptor `directory`. Returns: an
+/// absolute path; empty if the file can have none.
 std::string path_at(const Thread& thread, int directory, Address path);
 
 /// Opens an absolute path with O_PATH, as the program sees it.
@@ -37,7 +37,8 @@ FileName find_name(const Container& container, const std::string& path);
 /// different object, which has no peer.
 bool leads_to_host(const Descriptor& file, const struct stat& status);
 
-/// Sets the times of the last change and access. They are inputs of the program, so they must not come from the real clock.
+/// Sets the times of the last change and access. They are inputs of the program, so they must not
+/// come from the real clock.
 void touch(const Descriptor& file, Duration wall);
 
 }  // namespace faultline::sim::process

@@ -14,7 +14,8 @@ namespace {
 /// Sets O_NONBLOCK of an open file for a while. No other thread runs meanwhile.
 class WithoutBlocking {
  public:
-  explicit WithoutBlocking(const Descriptor& file) : file_(file.number()), flags_(::fcntl(file_, F_GETFL)) {
+  explicit WithoutBlocking(const Descriptor& file)
+      : file_(file.number()), flags_(::fcntl(file_, F_GETFL)) {
     ::fcntl(file_, F_SETFL, flags_ | O_NONBLOCK);
   }
   ~WithoutBlocking() { ::fcntl(file_, F_SETFL, flags_); }
@@ -26,10 +27,13 @@ class WithoutBlocking {
   const int flags_;
 };
 
-bool may_block(const Descriptor& file, int flags) { return (flags & MSG_DONTWAIT) == 0 && file.is_blocking(); }
+bool may_block(const Descriptor& file, int flags) {
+  return (flags & MSG_DONTWAIT) == 0 && file.is_blocking();
+}
 
 bool is_random_device(const struct stat& status) {
-  return S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
+  return S_ISCHR(status.st_mode) &&
+         (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
 }
 
 // Returns the rest of the region that contains the byte at `index`.
@@ -62,8 +66,8 @@ Wait wait_after_attempt(const Thread& thread, Descriptor file, short events) {
 
 }  // namespace
 
-Transfers::Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line, Hardware& hardware, Timers& timers,
-                     DataDirectory& data, Sockets& sockets)
+Transfers::Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line,
+                     Hardware& hardware, Timers& timers, DataDirectory& data, Sockets& sockets)
     : scheduler_(scheduler),
       container_(container),
       hardware_(hardware),
@@ -78,7 +82,8 @@ void Transfers::finish_output() {
   errors_.finish();
 }
 
-Outcome Transfers::complete(Thread& thread, Descriptor file, short events, int flags, std::size_t total, const Attempt& attempt) {
+Outcome Transfers::complete(Thread& thread, Descriptor file, short events, int flags,
+                            std::size_t total, const Attempt& attempt) {
   std::size_t& done = thread.call->progress;
   long result = 0;
   do {
@@ -88,11 +93,13 @@ Outcome Transfers::complete(Thread& thread, Descriptor file, short events, int f
   } while (result > 0 && done < total);
 
   if (done > 0) scheduler_.cost().on_work();
-  if (result == -EAGAIN && may_block(file, flags)) return wait_after_attempt(thread, std::move(file), events);
+  if (result == -EAGAIN && may_block(file, flags))
+    return wait_after_attempt(thread, std::move(file), events);
   return done > 0 ? static_cast<long>(done) : result;
 }
 
-Outcome Transfers::receive(Thread& thread, OpenFile from, const Message& message, std::optional<off_t> position) {
+Outcome Transfers::receive(Thread& thread, OpenFile from, const Message& message,
+                           std::optional<off_t> position) {
   Tracee& tracee = thread.tracee;
   const mode_t mode = from.status.st_mode;
   if (!from.file || S_ISDIR(mode) || position.value_or(0) < 0) return Native{};
@@ -109,16 +116,21 @@ Outcome Transfers::receive(Thread& thread, OpenFile from, const Message& message
   scheduler_.step();
   std::optional<long> result;
   if (S_ISFIFO(mode)) result = timers_.read(thread, from.file, from.status, message.regions);
-  if (S_ISSOCK(mode) && thread.call->progress == 0) result = sockets_.before_receive(from.file, from.status);
+  if (S_ISSOCK(mode) && thread.call->progress == 0)
+    result = sockets_.before_receive(from.file, from.status);
   if (result) return *result;
 
   const std::size_t total = total_size(message.regions);
-  const bool wants_all = (message.flags & MSG_WAITALL) != 0 && from.file.socket_option(SOL_SOCKET, SO_TYPE) == SOCK_STREAM;
+  const bool wants_all = (message.flags & MSG_WAITALL) != 0 &&
+                         from.file.socket_option(SOL_SOCKET, SO_TYPE) == SOCK_STREAM;
   if (wants_all && (message.flags & MSG_PEEK) == 0) {
-    return complete(thread, std::move(from.file), POLLIN, message.flags, total, [&](std::size_t done) {
-      const Region rest = region_at(message.regions, done);
-      return done == 0 ? tracee.carry_out() : tracee.call(SYS_recvfrom, from.number, rest.address, rest.size, message.flags);
-    });
+    return complete(thread, std::move(from.file), POLLIN, message.flags, total,
+                    [&](std::size_t done) {
+                      const Region rest = region_at(message.regions, done);
+                      return done == 0 ? tracee.carry_out()
+                                       : tracee.call(SYS_recvfrom, from.number, rest.address,
+                                                     rest.size, message.flags);
+                    });
   }
 
   if (from.file.is_ready(POLLIN)) {
@@ -140,7 +152,8 @@ bool Transfers::takes_bytes(const OpenFile& to) const {
   return S_ISREG(to.status.st_mode) && data_.holds(to.status);
 }
 
-Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position) {
+Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes,
+                              std::optional<off_t> position) {
   scheduler_.cost().on_work();
   scheduler_.step();
   if (S_ISREG(to.status.st_mode)) return data_.write(to.file, std::move(bytes), position);
@@ -156,11 +169,13 @@ long Transfers::write_regular_file(Thread& thread, const OpenFile& to) {
   return result;
 }
 
-Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message, std::optional<off_t> position) {
+Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message,
+                        std::optional<off_t> position) {
   Tracee& tracee = thread.tracee;
   if (!to.file || position.value_or(0) < 0) return Native{};
   if (takes_bytes(to)) {
-    std::optional<std::string> bytes = tracee.gather(message.regions, DataDirectory::transfer_bytes_max);
+    std::optional<std::string> bytes =
+        tracee.gather(message.regions, DataDirectory::transfer_bytes_max);
     return bytes ? take_bytes(to, *std::move(bytes), position) : -EFAULT;
   }
   if (S_ISREG(to.status.st_mode)) return write_regular_file(thread, to);
@@ -169,14 +184,16 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message, std
   scheduler_.step();
   const bool is_socket = S_ISSOCK(to.status.st_mode);
   if (is_socket && thread.call->progress == 0) {
-    if (std::optional<Outcome> outcome = sockets_.before_send(thread, to.file, to.status, message)) return *std::move(outcome);
+    if (std::optional<Outcome> outcome = sockets_.before_send(thread, to.file, to.status, message))
+      return *std::move(outcome);
   }
 
   // TCP ignores a destination address, but the Unix socket that emulates TCP would refuse the
   // address.
   const bool drops_peer = message.has_peer() && sockets_.is_tcp(to.status);
   const std::size_t total = total_size(message.regions);
-  const bool is_small = total <= PIPE_BUF && !message.has_peer() && !S_ISCHR(to.status.st_mode) && thread.call->progress == 0;
+  const bool is_small = total <= PIPE_BUF && !message.has_peer() && !S_ISCHR(to.status.st_mode) &&
+                        thread.call->progress == 0;
   if (!drops_peer) {
     if (!may_block(to.file, message.flags)) return Native{};
     if (is_small && to.file.is_ready(POLLOUT)) return Native{};
@@ -185,7 +202,8 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message, std
   return complete(thread, std::move(to.file), POLLOUT, message.flags, total, [&](std::size_t done) {
     if (done == 0 && !drops_peer) return tracee.carry_out();
     const Region rest = region_at(message.regions, done);
-    return tracee.call(is_socket ? SYS_sendto : SYS_write, to.number, rest.address, rest.size, message.flags | MSG_NOSIGNAL);
+    return tracee.call(is_socket ? SYS_sendto : SYS_write, to.number, rest.address, rest.size,
+                       message.flags | MSG_NOSIGNAL);
   });
 }
 
@@ -197,34 +215,40 @@ Outcome Transfers::readv(Thread& thread, int file, Address vector, unsigned coun
   return receive(thread, {thread, file}, {thread.tracee.regions_at(vector, count)});
 }
 
-Outcome Transfers::pread64(Thread& thread, int file, Address buffer, std::size_t size, off_t position) {
+Outcome Transfers::pread64(Thread& thread, int file, Address buffer, std::size_t size,
+                           off_t position) {
   return receive(thread, {thread, file}, {{{buffer, size}}}, position);
 }
 
-Outcome Transfers::preadv(Thread& thread, int file, Address vector, unsigned count, off_t position) {
+Outcome Transfers::preadv(Thread& thread, int file, Address vector, unsigned count,
+                          off_t position) {
   return receive(thread, {thread, file}, {thread.tracee.regions_at(vector, count)}, position);
 }
 
 Outcome Transfers::recvfrom(Thread& thread, int file, Address buffer, std::size_t size, int flags) {
   OpenFile from(thread, file);
-  return S_ISSOCK(from.status.st_mode) ? receive(thread, std::move(from), {{{buffer, size}}, flags}) : Native{};
+  return S_ISSOCK(from.status.st_mode) ? receive(thread, std::move(from), {{{buffer, size}}, flags})
+                                       : Native{};
 }
 
 Outcome Transfers::recvmsg(Thread& thread, int file, Address header, int flags) {
   OpenFile from(thread, file);
   if (!S_ISSOCK(from.status.st_mode)) return Native{};
   // Only a call that takes several attempts needs its buffers.
-  return receive(thread, std::move(from),
-                 (flags & MSG_WAITALL) != 0 ? message_at(thread.tracee, header, flags) : Message{{}, flags});
+  return receive(
+      thread, std::move(from),
+      (flags & MSG_WAITALL) != 0 ? message_at(thread.tracee, header, flags) : Message{{}, flags});
 }
 
 // Linux looks at the timeout only after a message has arrived. Here it is ignored.
 Outcome Transfers::recvmmsg(Thread& thread, int file, Address headers, unsigned count, int flags) {
   scheduler_.step();
   const std::size_t wanted = (flags & MSG_WAITFORONE) != 0 ? 1 : count;
-  return complete(thread, thread.process->borrow(file), POLLIN, flags, wanted, [&](std::size_t done) {
-    return thread.tracee.call(SYS_recvmmsg, file, headers + done * sizeof(mmsghdr), count - done, flags);
-  });
+  return complete(thread, thread.process->borrow(file), POLLIN, flags, wanted,
+                  [&](std::size_t done) {
+                    return thread.tracee.call(SYS_recvmmsg, file, headers + done * sizeof(mmsghdr),
+                                              count - done, flags);
+                  });
 }
 
 Outcome Transfers::write(Thread& thread, int file, Address buffer, std::size_t size) {
@@ -236,24 +260,30 @@ Outcome Transfers::writev(Thread& thread, int file, Address vector, unsigned cou
   return send(thread, {thread, file}, {thread.tracee.regions_at(vector, count)});
 }
 
-Outcome Transfers::pwrite64(Thread& thread, int file, Address buffer, std::size_t size, off_t position) {
+Outcome Transfers::pwrite64(Thread& thread, int file, Address buffer, std::size_t size,
+                            off_t position) {
   return send(thread, {thread, file}, {{{buffer, size}}}, position);
 }
 
-Outcome Transfers::pwritev(Thread& thread, int file, Address vector, unsigned count, off_t position) {
+Outcome Transfers::pwritev(Thread& thread, int file, Address vector, unsigned count,
+                           off_t position) {
   if (count > IOV_MAX) return -EINVAL;
   return send(thread, {thread, file}, {thread.tracee.regions_at(vector, count)}, position);
 }
 
-Outcome Transfers::sendto(Thread& thread, int file, Address buffer, std::size_t size, int flags, Address peer,
-                          socklen_t peer_size) {
+Outcome Transfers::sendto(Thread& thread, int file, Address buffer, std::size_t size, int flags,
+                          Address peer, socklen_t peer_size) {
   OpenFile to(thread, file);
-  return S_ISSOCK(to.status.st_mode) ? send(thread, std::move(to), {{{buffer, size}}, flags, {peer, peer_size}}) : Native{};
+  return S_ISSOCK(to.status.st_mode)
+             ? send(thread, std::move(to), {{{buffer, size}}, flags, {peer, peer_size}})
+             : Native{};
 }
 
 Outcome Transfers::sendmsg(Thread& thread, int file, Address header, int flags) {
   OpenFile to(thread, file);
-  return S_ISSOCK(to.status.st_mode) ? send(thread, std::move(to), message_at(thread.tracee, header, flags)) : Native{};
+  return S_ISSOCK(to.status.st_mode)
+             ? send(thread, std::move(to), message_at(thread.tracee, header, flags))
+             : Native{};
 }
 
 Outcome Transfers::sendmmsg(Thread& thread, int file, Address headers, unsigned count, int flags) {
@@ -261,51 +291,63 @@ Outcome Transfers::sendmmsg(Thread& thread, int file, Address headers, unsigned 
   const OpenFile to(thread, file);
   if (!S_ISSOCK(to.status.st_mode) || count == 0) return Native{};
 
-  return complete(thread, thread.process->borrow(file), POLLOUT, flags, std::min<unsigned>(count, IOV_MAX),
-                  [&](std::size_t done) {
-                    const Address header = headers + done * sizeof(mmsghdr);
-                    const Message message = message_at(thread.tracee, header, flags | MSG_DONTWAIT);
-                    const std::optional<Outcome> served = sockets_.before_send(thread, to.file, to.status, message);
-                    const long sent = served ? std::get<long>(*served) : thread.tracee.call(SYS_sendmsg, file, header, flags);
-                    if (sent >= 0) thread.tracee.put(header + offsetof(mmsghdr, msg_len), static_cast<unsigned>(sent));
-                    return sent >= 0 ? 1 : sent;
-                  });
+  return complete(
+      thread, thread.process->borrow(file), POLLOUT, flags, std::min<unsigned>(count, IOV_MAX),
+      [&](std::size_t done) {
+        const Address header = headers + done * sizeof(mmsghdr);
+        const Message message = message_at(thread.tracee, header, flags | MSG_DONTWAIT);
+        const std::optional<Outcome> served =
+            sockets_.before_send(thread, to.file, to.status, message);
+        const long sent =
+            served ? std::get<long>(*served) : thread.tracee.call(SYS_sendmsg, file, header, flags);
+        if (sent >= 0)
+          thread.tracee.put(header + offsetof(mmsghdr, msg_len), static_cast<unsigned>(sent));
+        return sent >= 0 ? 1 : sent;
+      });
 }
 
 Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, std::size_t size) {
   OpenFile target(thread, to);
   // After EINVAL, programs fall back to read() and write().
-  if (takes_bytes(target) || S_ISSOCK(thread.process->borrow(from).status().st_mode)) return -EINVAL;
+  if (takes_bytes(target) || S_ISSOCK(thread.process->borrow(from).status().st_mode))
+    return -EINVAL;
   if (S_ISREG(target.status.st_mode)) return write_regular_file(thread, target);
 
   scheduler_.step();
   if (sockets_.is_tcp(target.status) && thread.call->progress == 0) {
-    if (std::optional<Outcome> outcome = sockets_.before_send(thread, target.file, target.status, {})) return *std::move(outcome);
+    if (std::optional<Outcome> outcome =
+            sockets_.before_send(thread, target.file, target.status, {}))
+      return *std::move(outcome);
   }
 
   const std::size_t wanted = S_ISFIFO(target.status.st_mode) ? 1 : size;
-  return complete(thread, std::move(target.file), POLLOUT, 0, wanted,
-                  [&](std::size_t done) { return thread.tracee.call(SYS_sendfile, to, from, position, size - done); });
+  return complete(thread, std::move(target.file), POLLOUT, 0, wanted, [&](std::size_t done) {
+    return thread.tracee.call(SYS_sendfile, to, from, position, size - done);
+  });
 }
 
-Outcome Transfers::splice(Thread& thread, int from, Address, int to, Address to_position, std::size_t size, unsigned flags) {
+Outcome Transfers::splice(Thread& thread, int from, Address, int to, Address to_position,
+                          std::size_t size, unsigned flags) {
   scheduler_.step();
   OpenFile source(thread, from);
   OpenFile target(thread, to);
   if (S_ISSOCK(source.status.st_mode)) {
-    if (const std::optional<long> error = sockets_.before_receive(source.file, source.status)) return *error;
+    if (const std::optional<long> error = sockets_.before_receive(source.file, source.status))
+      return *error;
   }
 
   long result = -EAGAIN;
   if (!takes_bytes(target) || !S_ISFIFO(source.status.st_mode)) {
     const WithoutBlocking reading(source.file);
     const WithoutBlocking writing(target.file);
-    result = S_ISREG(target.status.st_mode) ? write_regular_file(thread, target) : thread.tracee.carry_out();
+    result = S_ISREG(target.status.st_mode) ? write_regular_file(thread, target)
+                                            : thread.tracee.carry_out();
   } else if (to_position != 0) {
     result = -EINVAL;
   } else if (source.file.is_ready(POLLIN)) {
     std::string bytes(std::min<std::size_t>(size, 1 << 20), '\0');
-    bytes.resize(static_cast<std::size_t>(std::max(::read(source.file.number(), bytes.data(), bytes.size()), 0L)));
+    bytes.resize(static_cast<std::size_t>(
+        std::max(::read(source.file.number(), bytes.data(), bytes.size()), 0L)));
     return take_bytes(target, std::move(bytes), std::nullopt);
   }
   if (result > 0) scheduler_.cost().on_work();

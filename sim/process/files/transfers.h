@@ -17,8 +17,8 @@ namespace faultline::sim::process {
 
 class Transfers {
  public:
-  Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line, Hardware& hardware, Timers& timers,
-            DataDirectory& data, Sockets& sockets);
+  Transfers(Scheduler& scheduler, const Container& container, const OnLine& on_line,
+            Hardware& hardware, Timers& timers, DataDirectory& data, Sockets& sockets);
 
   Outcome read(Thread& thread, int file, Address buffer, std::size_t size);
   Outcome readv(Thread& thread, int file, Address vector, unsigned count);
@@ -32,12 +32,14 @@ class Transfers {
   Outcome writev(Thread& thread, int file, Address vector, unsigned count);
   Outcome pwrite64(Thread& thread, int file, Address buffer, std::size_t size, off_t position);
   Outcome pwritev(Thread& thread, int file, Address vector, unsigned count, off_t position);
-  Outcome sendto(Thread& thread, int file, Address buffer, std::size_t size, int flags, Address peer, socklen_t peer_size);
+  Outcome sendto(Thread& thread, int file, Address buffer, std::size_t size, int flags,
+                 Address peer, socklen_t peer_size);
   Outcome sendmsg(Thread& thread, int file, Address header, int flags);
   Outcome sendmmsg(Thread& thread, int file, Address headers, unsigned count, int flags);
 
   Outcome sendfile(Thread& thread, int to, int from, Address position, std::size_t size);
-  Outcome splice(Thread& thread, int from, Address from_position, int to, Address to_position, std::size_t size, unsigned flags);
+  Outcome splice(Thread& thread, int from, Address from_position, int to, Address to_position,
+                 std::size_t size, unsigned flags);
   Outcome tee(Thread& thread, int from, int to, std::size_t size, unsigned flags);
   Outcome copy_file_range(Thread& thread, int from, Address from_position, int to);
 
@@ -55,16 +57,20 @@ class Transfers {
     Descriptor file;
     struct stat status;
   };
-  /// Makes the thread transfer what is left after `done` bytes or messages. Returns: the result of that call.
+  /// Makes the thread transfer what is left after `done` bytes or messages. Returns: the result of
+  /// that call.
   using Attempt = std::function<long(std::size_t done)>;
 
-  Outcome receive(Thread& thread, OpenFile from, const Message& message, std::optional<off_t> position = std::nullopt);
-  Outcome send(Thread& thread, OpenFile to, const Message& message, std::optional<off_t> position = std::nullopt);
+  Outcome receive(Thread& thread, OpenFile from, const Message& message,
+                  std::optional<off_t> position = std::nullopt);
+  Outcome send(Thread& thread, OpenFile to, const Message& message,
+               std::optional<off_t> position = std::nullopt);
   /// Returns whether the supervisor consumes the bytes itself with take_bytes().
   bool takes_bytes(const OpenFile& to) const;
   Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position);
   long write_regular_file(Thread& thread, const OpenFile& to);
-  Outcome complete(Thread& thread, Descriptor file, short events, int flags, std::size_t total, const Attempt& attempt);
+  Outcome complete(Thread& thread, Descriptor file, short events, int flags, std::size_t total,
+                   const Attempt& attempt);
 
   Scheduler& scheduler_;
   const Container& container_;

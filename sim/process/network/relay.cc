@@ -33,7 +33,8 @@ Result<> Relay::copy_inwards(RelayedSocket& socket, Stream& stream) {
   std::vector<std::uint8_t> buffer(copied_bytes);
   while (const std::size_t count = TRY(stream.read_some(buffer, no_deadline))) {
     for (Bytes rest(buffer.data(), count); !rest.empty();) {
-      const ssize_t sent = ::send(socket.far_end.number(), rest.data(), rest.size(), without_waiting);
+      const ssize_t sent =
+          ::send(socket.far_end.number(), rest.data(), rest.size(), without_waiting);
       if (sent < 0 && errno != EAGAIN) return {};  // The program reads no more.
       if (sent < 0) TRY(await(socket.far_end, POLLOUT));
       if (sent > 0) rest = rest.subspan(static_cast<std::size_t>(sent));
@@ -48,11 +49,14 @@ Result<> Relay::copy_outwards(RelayedSocket& socket, Stream& stream) {
   std::vector<std::uint8_t> buffer(copied_bytes);
   for (;;) {
     TRY(await(socket.far_end, POLLIN));
-    const ssize_t count = ::recv(socket.far_end.number(), buffer.data(), buffer.size(), without_waiting);
+    const ssize_t count =
+        ::recv(socket.far_end.number(), buffer.data(), buffer.size(), without_waiting);
     if (count < 0 && errno == EAGAIN) continue;
 
-    // An error means that the program has closed its socket with unread data. TCP sends a reset then.
-    const bool is_abortive_close = count == 0 && socket.resets_on_close && socket.far_end.is_ready(0);
+    // An error means that the program has closed its socket with unread data. TCP sends a reset
+    // then.
+    const bool is_abortive_close =
+        count == 0 && socket.resets_on_close && socket.far_end.is_ready(0);
     if (count < 0 || is_abortive_close) {
       stream.reset();
       return {};
@@ -82,7 +86,8 @@ void Relay::wake(std::span<const pollfd> files) {
   for (std::size_t i = 0; i < files.size(); ++i) {
     if (files[i].revents != 0) waits_[i]->ready.set();
   }
-  std::erase_if(waits_, [](const std::shared_ptr<FiberWait>& wait) { return wait->ready.is_set(); });
+  std::erase_if(waits_,
+                [](const std::shared_ptr<FiberWait>& wait) { return wait->ready.is_set(); });
 }
 
 }  // namespace faultline::sim::process

@@ -1,6 +1,8 @@
-// Relay: the fibers that copy bytes between sockets of the real kernel and streams of the simulated network.
+// Relay: the fibers that copy bytes between sockets of the real kernel and streams of the simulated
+// network.
 //
-// The fibers cannot wait in the kernel. So their owner polls their files, with add_waits() and wake().
+// The fibers cannot wait in the kernel. So their owner polls their files, with add_waits() and
+// wake().
 #pragma once
 
 #include <poll.h>

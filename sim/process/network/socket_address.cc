@@ -25,11 +25,14 @@ Typed typed_address_of(const RawAddress& raw) {
 
 }  // namespace
 
-in_addr address_of_host(std::size_t index) { return {htonl(first_address + static_cast<std::uint32_t>(index))}; }
+in_addr address_of_host(std::size_t index) {
+  return {htonl(first_address + static_cast<std::uint32_t>(index))};
+}
 
 std::optional<RawAddress> RawAddress::read(const Tracee& tracee, Region region) {
   RawAddress raw{.size = static_cast<socklen_t>(region.size)};
-  if (region.size > sizeof raw.storage || !tracee.read(region.address, &raw.storage, region.size)) return std::nullopt;
+  if (region.size > sizeof raw.storage || !tracee.read(region.address, &raw.storage, region.size))
+    return std::nullopt;
   return raw;
 }
 
@@ -55,7 +58,8 @@ std::optional<SocketAddress> SocketAddress::of(const RawAddress& raw) {
     const auto typed = typed_address_of<sockaddr_in>(raw);
     return SocketAddress(typed.sin_addr, ntohs(typed.sin_port));
   }
-  if (raw.family() != AF_INET6 || raw.size < offsetof(sockaddr_in6, sin6_scope_id)) return std::nullopt;
+  if (raw.family() != AF_INET6 || raw.size < offsetof(sockaddr_in6, sin6_scope_id))
+    return std::nullopt;
 
   const auto typed = typed_address_of<sockaddr_in6>(raw);
   SocketAddress address;
@@ -65,8 +69,10 @@ std::optional<SocketAddress> SocketAddress::of(const RawAddress& raw) {
 }
 
 SocketAddress SocketAddress::of(const Endpoint& endpoint, const MachineOptions& machine) {
-  const auto index = static_cast<std::size_t>(std::ranges::find(machine.hosts, endpoint.host) - machine.hosts.begin());
-  return {index < machine.hosts.size() ? address_of_host(index) : in_addr{htonl(INADDR_LOOPBACK)}, endpoint.port};
+  const auto index = static_cast<std::size_t>(std::ranges::find(machine.hosts, endpoint.host) -
+                                              machine.hosts.begin());
+  return {index < machine.hosts.size() ? address_of_host(index) : in_addr{htonl(INADDR_LOOPBACK)},
+          endpoint.port};
 }
 
 RawAddress SocketAddress::raw(int family) const {
@@ -74,7 +80,9 @@ RawAddress SocketAddress::raw(int family) const {
   return raw_address_of(sockaddr_in6{AF_INET6, htons(port), 0, address_, 0});
 }
 
-bool SocketAddress::is_any() const { return is_ipv4() ? ipv4().s_addr == INADDR_ANY : IN6_IS_ADDR_UNSPECIFIED(&address_); }
+bool SocketAddress::is_any() const {
+  return is_ipv4() ? ipv4().s_addr == INADDR_ANY : IN6_IS_ADDR_UNSPECIFIED(&address_);
+}
 
 bool SocketAddress::is_loopback() const {
   return is_ipv4() ? ntohl(ipv4().s_addr) >> 24 == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&address_);

@@ -1,7 +1,7 @@
 // SocketAddress: an address of IPv4 or IPv6 with its port.
 //
-// The host at index n of MachineOptions::hosts is 10.0.0.1 + n. As in a default network of Docker, IPv6 has the loopback address,
-// and reaches other hosts by their mapped IPv4 addresses (ipv6(7)).
+// The host at index n of MachineOptions::hosts is 10.0.0.1 + n. As in a default network of Docker,
+// IPv6 has the loopback address, and reaches other hosts by their mapped IPv4 addresses (ipv6(7)).
 #pragma once
 
 #include <netinet/in.h>
@@ -41,7 +41,9 @@ class SocketAddress {
   static std::optional<SocketAddress> of(const RawAddress& raw);
   /// An unknown host name maps to the loopback address.
   static SocketAddress of(const Endpoint& endpoint, const MachineOptions& machine);
-  static SocketAddress any(int family) { return family == AF_INET ? SocketAddress({INADDR_ANY}, 0) : SocketAddress(); }
+  static SocketAddress any(int family) {
+    return family == AF_INET ? SocketAddress({INADDR_ANY}, 0) : SocketAddress();
+  }
 
   RawAddress raw(int family) const;
   bool is_ipv4() const { return IN6_IS_ADDR_V4MAPPED(&address_); }
@@ -49,10 +51,14 @@ class SocketAddress {
   in_addr ipv4() const { return {address_.s6_addr32[3]}; }
   bool is_any() const;
   bool is_loopback() const;
-  bool has_same_host(const SocketAddress& other) const { return IN6_ARE_ADDR_EQUAL(&address_, &other.address_); }
+  bool has_same_host(const SocketAddress& other) const {
+    return IN6_ARE_ADDR_EQUAL(&address_, &other.address_);
+  }
   /// Returns the host's index in MachineOptions::hosts.
   std::optional<std::size_t> host_in(const MachineOptions& machine) const;
-  bool is_own(const MachineOptions& machine) const { return is_any() || is_loopback() || host_in(machine) == machine.own_host; }
+  bool is_own(const MachineOptions& machine) const {
+    return is_any() || is_loopback() || host_in(machine) == machine.own_host;
+  }
   /// Returns the loopback address of the same IP version (127.0.0.1 or ::1), with the same port.
   SocketAddress on_loopback() const;
 

@@ -7,7 +7,8 @@ namespace faultline::sim::process {
 Wait wait_for_file(const Thread& thread, Descriptor file, short events) {
   timeval given{};
   socklen_t size = sizeof given;
-  ::getsockopt(file.number(), SOL_SOCKET, events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO, &given, &size);
+  ::getsockopt(file.number(), SOL_SOCKET, events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO, &given,
+               &size);
   const Duration timeout = duration_of(given).value_or(Duration{});
 
   Wait wait{.on_timeout = -EAGAIN, .on_signal = restart_if_asked};
@@ -24,7 +25,8 @@ long put_sized(const Tracee& tracee, Address buffer, Address length, std::string
   if (!capacity) return -EFAULT;
   if (*capacity < 0) return -EINVAL;
 
-  const bool is_written = tracee.write(buffer, bytes.data(), std::min(static_cast<std::size_t>(*capacity), bytes.size()));
+  const bool is_written = tracee.write(buffer, bytes.data(),
+                                       std::min(static_cast<std::size_t>(*capacity), bytes.size()));
   return is_written && tracee.put(length, static_cast<socklen_t>(bytes.size())) ? 0 : -EFAULT;
 }
 

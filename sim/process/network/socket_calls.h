@@ -19,13 +19,16 @@ struct Message {
 /// call is not restarted after a signal (signal(7)).
 Wait wait_for_file(const Thread& thread, Descriptor file, short events);
 
-/// Stores the output of a call that takes a buffer and the address of its length. Returns: 0 or -errno.
+/// Stores the output of a call that takes a buffer and the address of its length. Returns: 0 or
+/// -errno.
 long put_sized(const Tracee& tracee, Address buffer, Address length, std::string_view bytes);
 
 /// Hands out free ports in order, because the kernel would choose them at random.
 class EphemeralPorts {
  public:
-  std::uint16_t next() { return last_ = last_ == highest ? lowest : static_cast<std::uint16_t>(last_ + 1); }
+  std::uint16_t next() {
+    return last_ = last_ == highest ? lowest : static_cast<std::uint16_t>(last_ + 1);
+  }
   /// Binds a socket of the kernel, to a free port if `address` has none. Returns: 0 or -errno.
   long bind(const Descriptor& socket, int family, SocketAddress address);
 

@@ -35,8 +35,11 @@ Outcome Sockets::socket(Thread& thread, int family, int type, int protocol) {
 
   const int flags = type & (SOCK_NONBLOCK | SOCK_CLOEXEC);
   switch (type & ~flags) {
-    case SOCK_STREAM: return protocol == 0 || protocol == IPPROTO_TCP ? tcp_.open(thread, family, flags) : -EPROTONOSUPPORT;
-    case SOCK_DGRAM: return protocol == 0 || protocol == IPPROTO_UDP ? Outcome(Native{}) : -EPROTONOSUPPORT;
+    case SOCK_STREAM:
+      return protocol == 0 || protocol == IPPROTO_TCP ? tcp_.open(thread, family, flags)
+                                                      : -EPROTONOSUPPORT;
+    case SOCK_DGRAM:
+      return protocol == 0 || protocol == IPPROTO_UDP ? Outcome(Native{}) : -EPROTONOSUPPORT;
     case SOCK_RAW: return -EPERM;
     default: return -ESOCKTNOSUPPORT;
   }
@@ -85,7 +88,8 @@ Outcome Sockets::shutdown(Thread& thread, int number, int how) {
 
 Outcome Sockets::getsockname(Thread& thread, int number, Address address, Address size) {
   const Tcp::Socket tcp = look_up(thread, number).second;
-  return tcp ? Outcome(put_sized(thread.tracee, address, size, tcp->local.raw(tcp->family).bytes())) : Native{};
+  return tcp ? Outcome(put_sized(thread.tracee, address, size, tcp->local.raw(tcp->family).bytes()))
+             : Native{};
 }
 
 Outcome Sockets::getpeername(Thread& thread, int number, Address address, Address size) {
@@ -95,12 +99,14 @@ Outcome Sockets::getpeername(Thread& thread, int number, Address address, Addres
   return put_sized(thread.tracee, address, size, tcp->peer.raw(tcp->family).bytes());
 }
 
-Outcome Sockets::getsockopt(Thread& thread, int number, int level, int name, Address value, Address size) {
+Outcome Sockets::getsockopt(Thread& thread, int number, int level, int name, Address value,
+                            Address size) {
   const auto [file, tcp] = look_up(thread, number);
   return tcp ? Tcp::get_option(thread, *tcp, file, level, name, value, size) : Native{};
 }
 
-Outcome Sockets::setsockopt(Thread& thread, int number, int level, int name, Address value, socklen_t size) {
+Outcome Sockets::setsockopt(Thread& thread, int number, int level, int name, Address value,
+                            socklen_t size) {
   const Tcp::Socket tcp = look_up(thread, number).second;
   return tcp ? Tcp::set_option(thread, *tcp, level, name, {value, size}) : Native{};
 }
@@ -110,12 +116,14 @@ std::optional<long> Sockets::before_receive(const Descriptor& file, const struct
   return tcp ? Tcp::before_receive(*tcp, file) : std::nullopt;
 }
 
-std::optional<Outcome> Sockets::before_send(Thread& thread, const Descriptor& file, const struct stat& status,
-                                            const Message& message) {
-  if (const Tcp::Socket tcp = tcp_.find(status)) return Tcp::before_send(thread, *tcp, file, message);
+std::optional<Outcome> Sockets::before_send(Thread& thread, const Descriptor& file,
+                                            const struct stat& status, const Message& message) {
+  if (const Tcp::Socket tcp = tcp_.find(status))
+    return Tcp::before_send(thread, *tcp, file, message);
   if (Udp::is_udp(file)) return udp_.before_send(thread, file, message);
 
-  const std::optional<RawAddress> peer = message.has_peer() ? RawAddress::read(thread.tracee, message.peer) : std::nullopt;
+  const std::optional<RawAddress> peer =
+      message.has_peer() ? RawAddress::read(thread.tracee, message.peer) : std::nullopt;
   if (peer && names_host_socket(thread, *peer)) return -ECONNREFUSED;
   return std::nullopt;
 }

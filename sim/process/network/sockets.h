@@ -16,19 +16,23 @@ class Sockets {
   Outcome bind(Thread& thread, int number, Address address, socklen_t size);
   Outcome listen(Thread& thread, int number);
   Outcome connect(Thread& thread, int number, Address address, socklen_t size);
-  Outcome accept(Thread& thread, int number, Address peer, Address size) { return accept4(thread, number, peer, size, 0); }
+  Outcome accept(Thread& thread, int number, Address peer, Address size) {
+    return accept4(thread, number, peer, size, 0);
+  }
   Outcome accept4(Thread& thread, int number, Address peer, Address size, int flags);
   Outcome shutdown(Thread& thread, int number, int how);
   Outcome getsockname(Thread& thread, int number, Address address, Address size);
   Outcome getpeername(Thread& thread, int number, Address address, Address size);
   Outcome getsockopt(Thread& thread, int number, int level, int name, Address value, Address size);
-  Outcome setsockopt(Thread& thread, int number, int level, int name, Address value, socklen_t size);
+  Outcome setsockopt(Thread& thread, int number, int level, int name, Address value,
+                     socklen_t size);
 
   bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
   /// These two functions return nothing if the kernel should make the transfer. With MSG_DONTWAIT,
   /// a returned Outcome is always a plain result.
   std::optional<long> before_receive(const Descriptor& file, const struct stat& status);
-  std::optional<Outcome> before_send(Thread& thread, const Descriptor& file, const struct stat& status, const Message& message);
+  std::optional<Outcome> before_send(Thread& thread, const Descriptor& file,
+                                     const struct stat& status, const Message& message);
 
  private:
   /// Charges one step for the call. Returns: the program's end of the socket, and its Tcp::Socket,

@@ -101,7 +101,8 @@ void Tcp::forget_closed_sockets() {
 
 long Tcp::open(Thread& thread, int family, int flags) {
   const Address ends = thread.process->scratch();
-  if (const long error = thread.tracee.call(SYS_socketpair, AF_UNIX, SOCK_STREAM | flags, 0, ends)) return error;
+  if (const long error = thread.tracee.call(SYS_socketpair, AF_UNIX, SOCK_STREAM | flags, 0, ends))
+    return error;
   const auto [near, far] = thread.tracee.get<std::array<int, 2>>(ends).value_or(std::array{-1, -1});
   Descriptor far_end = thread.process->borrow(far);
   thread.tracee.call(SYS_close, far);
@@ -146,7 +147,8 @@ long Tcp::bind(Thread& thread, TcpSocket& socket, const RawAddress& address) {
   return 0;
 }
 
-Outcome Tcp::connect(Thread& thread, const Socket& socket, int number, Descriptor file, const RawAddress& address) {
+Outcome Tcp::connect(Thread& thread, const Socket& socket, int number, Descriptor file,
+                     const RawAddress& address) {
   using enum TcpSocket::State;
   const bool is_first = socket->state == closed;
   if (is_first) {
@@ -159,7 +161,8 @@ Outcome Tcp::connect(Thread& thread, const Socket& socket, int number, Descripto
     if (error != 0) return error;
     return -(socket->error != 0 ? socket->error : ECONNABORTED);
   }
-  if (socket->state != connecting) return std::exchange(socket->has_unreported_connect, false) ? 0 : -EISCONN;
+  if (socket->state != connecting)
+    return std::exchange(socket->has_unreported_connect, false) ? 0 : -EISCONN;
   if (!file.is_blocking()) return -EALREADY;
 
   Wait wait = wait_for_file(thread, std::move(file), POLLOUT);
@@ -172,14 +175,17 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   if (!peer || address.family() != socket->family) return -EAFNOSUPPORT;
   if (peer->is_any()) peer = peer->on_loopback();
   const std::optional<std::size_t> host = peer->host_in(machine_);
-  const bool is_only_ipv6 = socket->family == AF_INET6 && socket->real.socket_option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
+  const bool is_only_ipv6 =
+      socket->family == AF_INET6 && socket->real.socket_option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
   if (!host && !peer->is_loopback() && peer->is_ipv4())
     container_.note_unknown_host(to_string(Endpoint{::inet_ntoa(peer->ipv4()), peer->port}));
   if (!host && !peer->is_loopback()) return -ENETUNREACH;
   if (is_only_ipv6 && peer->is_ipv4()) return -ENETUNREACH;
 
   const std::uint16_t port = socket->local.port != 0 ? socket->local.port : ephemeral_.next();
-  if (socket->local.is_any()) socket->local = host ? SocketAddress(address_of_host(machine_.own_host), 0) : peer->on_loopback();
+  if (socket->local.is_any())
+    socket->local =
+        host ? SocketAddress(address_of_host(machine_.own_host), 0) : peer->on_loopback();
   socket->local.port = port;
   socket->peer = *peer;
   socket->has_unreported_connect = true;
@@ -188,8 +194,10 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   if (TcpSocket* listener = is_own ? choose_listener(*peer) : nullptr) {
     const Socket accepted = enqueue(*listener, std::move(socket->far_end), *peer, socket->local);
     socket->state = TcpSocket::State::connected;
-    socket->own_end = accepted->peer_end = std::make_shared<TcpSocket::LocalEnd>(TcpSocket::LocalEnd{socket->resets_on_close});
-    socket->peer_end = accepted->own_end = std::make_shared<TcpSocket::LocalEnd>(TcpSocket::LocalEnd{accepted->resets_on_close});
+    socket->own_end = accepted->peer_end =
+        std::make_shared<TcpSocket::LocalEnd>(TcpSocket::LocalEnd{socket->resets_on_close});
+    socket->peer_end = accepted->own_end =
+        std::make_shared<TcpSocket::LocalEnd>(TcpSocket::LocalEnd{accepted->resets_on_close});
     return 0;
   }
 
@@ -199,13 +207,17 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   if (is_own && ports_.contains(peer->port)) {
     fail_connect(*socket, ECONNREFUSED);
   } else {
-    relay_.spawn([this, socket, to = Endpoint{host ? machine_.hosts[*host] : "localhost", peer->port}] { dial(*socket, to); });
+    relay_.spawn(
+        [this, socket, to = Endpoint{host ? machine_.hosts[*host] : "localhost", peer->port}] {
+          dial(*socket, to);
+        });
   }
   return 0;
 }
 
 void Tcp::dial(TcpSocket& socket, const Endpoint& peer) {
-  const Result<std::unique_ptr<Stream>> stream = env_.network.connect(peer, env_.clock.now() + connect_timeout);
+  const Result<std::unique_ptr<Stream>> stream =
+      env_.network.connect(peer, env_.clock.now() + connect_timeout);
   relay_.notify();
   if (socket.state != TcpSocket::State::connecting) return;
   if (!stream) return fail_connect(socket, errno_of_connect(stream.error()));
@@ -237,7 +249,8 @@ Outcome Tcp::shutdown(TcpSocket& socket, const Descriptor& file, int how) {
 }
 
 std::optional<long> Tcp::before_receive(TcpSocket& socket, const Descriptor& file) {
-  if (socket.state == TcpSocket::State::closed || socket.state == TcpSocket::State::listening) return -ENOTCONN;
+  if (socket.state == TcpSocket::State::closed || socket.state == TcpSocket::State::listening)
+    return -ENOTCONN;
   notice_local_reset(socket, file);
   if (socket.error == 0) return std::nullopt;
 
@@ -247,11 +260,13 @@ std::optional<long> Tcp::before_receive(TcpSocket& socket, const Descriptor& fil
   return unread == 0 ? std::optional(-take_error(socket, file)) : std::nullopt;
 }
 
-std::optional<Outcome> Tcp::before_send(Thread& thread, TcpSocket& socket, const Descriptor& file, const Message& message) {
+std::optional<Outcome> Tcp::before_send(Thread& thread, TcpSocket& socket, const Descriptor& file,
+                                        const Message& message) {
   using enum TcpSocket::State;
   if (socket.state == closed || socket.state == listening) {
     if ((message.flags & MSG_FASTOPEN) != 0) return -EOPNOTSUPP;
-    if ((message.flags & MSG_NOSIGNAL) == 0) ::tgkill(thread.process->id, thread.tracee.id(), SIGPIPE);
+    if ((message.flags & MSG_NOSIGNAL) == 0)
+      ::tgkill(thread.process->id, thread.tracee.id(), SIGPIPE);
     return -EPIPE;
   }
   if (socket.state == connecting) {
@@ -261,13 +276,16 @@ std::optional<Outcome> Tcp::before_send(Thread& thread, TcpSocket& socket, const
   if (socket.error != 0) return -take_error(socket, file);
 
   TcpSocket::LocalEnd* peer = socket.peer_end.get();
-  if (peer == nullptr || peer->has_sent_reset || socket.has_shut_down_writing || !has_hung_up(file)) return std::nullopt;
+  if (peer == nullptr || peer->has_sent_reset || socket.has_shut_down_writing || !has_hung_up(file))
+    return std::nullopt;
   if (message.regions.empty()) return std::nullopt;
 
   // After an orderly close the first send succeeds, and the peer responds with a reset.
   const int error = take_error(socket, file);
   peer->has_sent_reset = true;
-  return error != 0 ? -error : static_cast<long>(std::min<std::size_t>(total_size(message.regions), send_buffer_bytes));
+  return error != 0 ? -error
+                    : static_cast<long>(
+                          std::min<std::size_t>(total_size(message.regions), send_buffer_bytes));
 }
 
 int Tcp::take_error(TcpSocket& socket, const Descriptor& file) {

@@ -5,9 +5,11 @@
 // behaviour of the other end depends on the state:
 //
 //   closed      It is idle.
-//   listening   It sends a byte when a connection waits. Unread filling keeps the program's end from being writable.
+//   listening   It sends a byte when a connection waits. Unread filling keeps the program's end
+//               from being writable.
 //   connecting  The same filling stays until the simulated network has responded.
-//   connected   The Relay copies between it and a stream. If the listener is the program's own, accept() returns that end itself.
+//   connected   The Relay copies between it and a stream. If the listener is the program's own,
+//               accept() returns that end itself.
 //   failed      It is closed with the filling unread, so the program polls an error.
 //
 // A real TCP socket, which never connects, holds the options and the port. So Linux itself
@@ -51,8 +53,9 @@ struct TcpSocket : RelayedSocket {
   bool has_shut_down_writing = false;
   SocketAddress local{};
   SocketAddress peer{};
-  Descriptor real{};                                   // The real TCP socket, created on first use.
-  std::map<std::pair<int, int>, std::string> options;  // The options that accepted connections inherit, keyed by level and name.
+  Descriptor real{};  // The real TCP socket, created on first use.
+  /// The options that accepted connections inherit, keyed by level and name.
+  std::map<std::pair<int, int>, std::string> options;
   std::deque<Pending> backlog;
   std::shared_ptr<LocalEnd> own_end;
   std::shared_ptr<LocalEnd> peer_end;
@@ -71,19 +74,22 @@ class Tcp {
   // --- tcp.cc. A `long` is the result of the call, and `file` is the program's end. ---
   long open(Thread& thread, int family, int flags);
   long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
-  Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file, const RawAddress& address);
+  Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file,
+                  const RawAddress& address);
   Outcome shutdown(TcpSocket& socket, const Descriptor& file, int how);
   /// These two functions return nothing if the transfer should proceed.
   static std::optional<long> before_receive(TcpSocket& socket, const Descriptor& file);
-  static std::optional<Outcome> before_send(Thread& thread, TcpSocket& socket, const Descriptor& file, const Message& message);
+  static std::optional<Outcome> before_send(Thread& thread, TcpSocket& socket,
+                                            const Descriptor& file, const Message& message);
 
   // --- tcp_listeners.cc ---
   long listen(Thread& thread, const Socket& socket, const Descriptor& file);
-  Outcome accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer, Address peer_size, int flags);
+  Outcome accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer,
+                 Address peer_size, int flags);
 
   // --- tcp_options.cc ---
-  static Outcome get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level, int name, Address value,
-                            Address size);
+  static Outcome get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level,
+                            int name, Address value, Address size);
   static Outcome set_option(Thread& thread, TcpSocket& socket, int level, int name, Region value);
 
  private:
@@ -108,7 +114,8 @@ class Tcp {
   void open_port(std::uint16_t number);
   TcpSocket* choose_listener(const SocketAddress& destination);
   void take_stream(std::unique_ptr<Stream> stream);
-  Socket enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local, const SocketAddress& peer);
+  Socket enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local,
+                 const SocketAddress& peer);
 
   /// Creates `socket.real`. Returns: 0 or -errno.
   static long make_real(Thread& thread, TcpSocket& socket);
@@ -118,7 +125,8 @@ class Tcp {
   Container& container_;
   const MachineOptions& machine_;
   Relay& relay_;
-  const Descriptor open_files_;  // This epoll set has the program's ends. The kernel removes each when it is closed.
+  /// This epoll set has the program's ends. The kernel removes each when it is closed.
+  const Descriptor open_files_;
   // Volatile.
   std::map<ino_t, Socket> sockets_;  // The sockets, keyed by the inode of the program's end.
   std::size_t sockets_before_cleanup_ = 0;

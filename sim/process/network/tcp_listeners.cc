@@ -37,7 +37,8 @@ struct DescriptorMessage {
 
 // Sends `file` through a socket pair. The program holds the other end as `receiver`. Returns the
 // file's descriptor number in the program, or -errno.
-long pass_descriptor(Thread& thread, const Descriptor& file, const Descriptor& sender, int receiver, bool closes_on_exec) {
+long pass_descriptor(Thread& thread, const Descriptor& file, const Descriptor& sender, int receiver,
+                     bool closes_on_exec) {
   DescriptorMessage message;
   message.point_to(reinterpret_cast<Address>(&message));
   message.control.file = file.number();
@@ -47,7 +48,8 @@ long pass_descriptor(Thread& thread, const Descriptor& file, const Descriptor& s
   message.point_to(remote);
   message.control.file = -1;
   thread.tracee.put(remote, message);
-  thread.tracee.call(SYS_recvmsg, receiver, remote, MSG_DONTWAIT | (closes_on_exec ? MSG_CMSG_CLOEXEC : 0));
+  thread.tracee.call(SYS_recvmsg, receiver, remote,
+                     MSG_DONTWAIT | (closes_on_exec ? MSG_CMSG_CLOEXEC : 0));
   const int number = thread.tracee.get<DescriptorMessage>(remote).value_or(message).control.file;
   return number >= 0 ? number : -EMFILE;
 }
@@ -61,7 +63,8 @@ bool TcpSocket::accepts(const SocketAddress& destination) const {
 }
 
 long Tcp::listen(Thread& thread, const Socket& socket, const Descriptor& file) {
-  if (socket->state != TcpSocket::State::closed) return socket->state == TcpSocket::State::listening ? 0 : -EINVAL;
+  if (socket->state != TcpSocket::State::closed)
+    return socket->state == TcpSocket::State::listening ? 0 : -EINVAL;
   if (socket->local.port == 0) {
     if (const long error = bind(thread, *socket, socket->local.raw(socket->family))) return error;
   }
@@ -83,13 +86,16 @@ void Tcp::close_listeners() {
   for (auto& [number, port] : ports_) {
     for (const Socket& listener : port.listeners) {
       if (!listener->far_end.is_ready(0)) continue;
-      for (const TcpSocket::Pending& pending : listener->backlog) find(pending.file.status())->reset_on_close(true);
+      for (const TcpSocket::Pending& pending : listener->backlog)
+        find(pending.file.status())->reset_on_close(true);
       listener->state = TcpSocket::State::failed;
       listener->real = {};
       listener->backlog.clear();
       relay_.notify();
     }
-    const auto has_ended = [](const Socket& listener) { return listener->state != TcpSocket::State::listening; };
+    const auto has_ended = [](const Socket& listener) {
+      return listener->state != TcpSocket::State::listening;
+    };
     if (std::erase_if(port.listeners, has_ended) > 0) open_port(number);
   }
   std::erase_if(ports_, [](const auto& entry) { return entry.second.listeners.empty(); });
@@ -99,7 +105,8 @@ void Tcp::close_listeners() {
 void Tcp::open_port(std::uint16_t number) {
   Port& port = ports_.at(number);
   const SocketAddress own(address_of_host(machine_.own_host), number);
-  const bool is_public = std::ranges::any_of(port.listeners, [&](const Socket& listener) { return listener->accepts(own); });
+  const bool is_public = std::ranges::any_of(
+      port.listeners, [&](const Socket& listener) { return listener->accepts(own); });
   const std::string host = is_public ? "0.0.0.0" : "localhost";
   if (port.simulated && port.simulated->local().host == host && !port.listeners.empty()) return;
 
@@ -110,7 +117,8 @@ void Tcp::open_port(std::uint16_t number) {
 
   port.simulated = *std::move(bound);
   relay_.spawn([this, simulated = port.simulated] {
-    while (Result<std::unique_ptr<Stream>> stream = simulated->accept(no_deadline)) take_stream(*std::move(stream));
+    while (Result<std::unique_ptr<Stream>> stream = simulated->accept(no_deadline))
+      take_stream(*std::move(stream));
   });
 }
 
@@ -138,16 +146,19 @@ void Tcp::take_stream(std::unique_ptr<Stream> stream) {
   if (stream->local().host == "localhost") destination = destination.on_loopback();
   TcpSocket* listener = choose_listener(destination);
   int ends[2];
-  if (listener == nullptr || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return stream->reset();
+  if (listener == nullptr || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return stream->reset();
 
-  const Socket socket = enqueue(*listener, Descriptor(ends[0]), destination, SocketAddress::of(stream->peer(), machine_));
+  const Socket socket = enqueue(*listener, Descriptor(ends[0]), destination,
+                                SocketAddress::of(stream->peer(), machine_));
   socket->far_end = Descriptor(ends[1]);
   set_send_buffer(socket->far_end);
   relay_.spawn([this, socket, stream = std::move(stream)] { relay_.carry(*socket, *stream); });
   relay_.notify();
 }
 
-Tcp::Socket Tcp::enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local, const SocketAddress& peer) {
+Tcp::Socket Tcp::enqueue(TcpSocket& listener, Descriptor file, const SocketAddress& local,
+                         const SocketAddress& peer) {
   Socket socket = add_socket(file, listener.family);
   socket->state = TcpSocket::State::connected;
   socket->local = local;
@@ -160,17 +171,22 @@ Tcp::Socket Tcp::enqueue(TcpSocket& listener, Descriptor file, const SocketAddre
   return socket;
 }
 
-Outcome Tcp::accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer, Address peer_size,
-                    int flags) {
-  if (listener.state != TcpSocket::State::listening || (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != 0) return -EINVAL;
-  if (listener.backlog.empty()) return file.is_blocking() ? Outcome(wait_for_file(thread, std::move(file), POLLIN)) : -EAGAIN;
+Outcome Tcp::accept(Thread& thread, TcpSocket& listener, int number, Descriptor file, Address peer,
+                    Address peer_size, int flags) {
+  if (listener.state != TcpSocket::State::listening ||
+      (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != 0)
+    return -EINVAL;
+  if (listener.backlog.empty())
+    return file.is_blocking() ? Outcome(wait_for_file(thread, std::move(file), POLLIN)) : -EAGAIN;
 
   const TcpSocket::Pending& next = listener.backlog.front();
   ::fcntl(next.file.number(), F_SETFL, flags & SOCK_NONBLOCK);
   drain(file);
-  const long accepted = pass_descriptor(thread, next.file, listener.far_end, number, (flags & SOCK_CLOEXEC) != 0);
+  const long accepted =
+      pass_descriptor(thread, next.file, listener.far_end, number, (flags & SOCK_CLOEXEC) != 0);
   if (accepted >= 0) {
-    if (peer != 0) put_sized(thread.tracee, peer, peer_size, next.peer.raw(listener.family).bytes());
+    if (peer != 0)
+      put_sized(thread.tracee, peer, peer_size, next.peer.raw(listener.family).bytes());
     listener.backlog.pop_front();
   }
 

@@ -1,5 +1,5 @@
-// The options of TCP sockets. Linux checks and stores them. Timeouts, SO_LINGER and the options about addresses have an effect,
-// but the simulated network has no use for the others.
+// The options of TCP sockets. Linux checks and stores them. Timeouts, SO_LINGER and the options
+// about addresses have an effect, but the simulated network has no use for the others.
 #include <netinet/tcp.h>
 
 #include <algorithm>
@@ -14,18 +14,23 @@ constexpr std::size_t option_bytes_max = 1024;
 
 // These options are applied to the program's end of the socket pair.
 bool is_option_of_pair(int level, int name) {
-  return level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO || name == SO_OOBINLINE || name == SO_TYPE);
+  return level == SOL_SOCKET &&
+         (name == SO_RCVTIMEO || name == SO_SNDTIMEO || name == SO_OOBINLINE || name == SO_TYPE);
 }
 
 // The values of these options contain the program's pointers or descriptors, which are meaningless
 // in the supervisor.
 bool has_references(int level, int name) {
   if (level == IPPROTO_TCP) return name == TCP_ULP || name == TCP_ZEROCOPY_RECEIVE;
-  return level == SOL_SOCKET && (name == SO_ATTACH_FILTER || (name >= SO_ATTACH_BPF && name <= SO_ATTACH_REUSEPORT_EBPF));
+  return level == SOL_SOCKET &&
+         (name == SO_ATTACH_FILTER || (name >= SO_ATTACH_BPF && name <= SO_ATTACH_REUSEPORT_EBPF));
 }
 
 long apply_option(const Descriptor& socket, int level, int name, const std::string& value) {
-  return ::setsockopt(socket.number(), level, name, value.data(), static_cast<socklen_t>(value.size())) == 0 ? 0 : -errno;
+  return ::setsockopt(socket.number(), level, name, value.data(),
+                      static_cast<socklen_t>(value.size())) == 0
+             ? 0
+             : -errno;
 }
 
 }  // namespace
@@ -38,7 +43,8 @@ long Tcp::make_real(Thread& thread, TcpSocket& socket) {
   socket.real = thread.process->borrow(number);
   thread.tracee.call(SYS_close, number);
 
-  for (const auto& [key, value] : socket.options) apply_option(socket.real, key.first, key.second, value);
+  for (const auto& [key, value] : socket.options)
+    apply_option(socket.real, key.first, key.second, value);
   return socket.real ? 0 : -ENFILE;
 }
 
@@ -58,25 +64,28 @@ Outcome Tcp::set_option(Thread& thread, TcpSocket& socket, int level, int name, 
   return 0;
 }
 
-Outcome Tcp::get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level, int name, Address value,
-                        Address size) {
+Outcome Tcp::get_option(Thread& thread, TcpSocket& socket, const Descriptor& file, int level,
+                        int name, Address value, Address size) {
   if (is_option_of_pair(level, name)) return Native{};
   if (has_references(level, name)) return -ENOPROTOOPT;
   if (level == SOL_SOCKET && name == SO_ERROR) {
     const int error = take_error(socket, file);
-    return put_sized(thread.tracee, value, size, {reinterpret_cast<const char*>(&error), sizeof error});
+    return put_sized(thread.tracee, value, size,
+                     {reinterpret_cast<const char*>(&error), sizeof error});
   }
 
   if (const long error = make_real(thread, socket)) return error;
   char bytes[option_bytes_max]{};
-  socklen_t length = std::min<socklen_t>(thread.tracee.get<socklen_t>(size).value_or(0), sizeof bytes);
+  socklen_t length =
+      std::min<socklen_t>(thread.tracee.get<socklen_t>(size).value_or(0), sizeof bytes);
   if (::getsockopt(socket.real.number(), level, name, bytes, &length) != 0) return -errno;
 
   // Only the first member, the state, does not depend on the real clock.
   if (level == IPPROTO_TCP && name == TCP_INFO) {
     std::memset(bytes + 1, 0, sizeof bytes - 1);
     if (socket.state == TcpSocket::State::connecting) bytes[0] = TCP_SYN_SENT;
-    if (socket.state == TcpSocket::State::connected) bytes[0] = file.is_ready(POLLRDHUP) ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
+    if (socket.state == TcpSocket::State::connected)
+      bytes[0] = file.is_ready(POLLRDHUP) ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
   }
   return put_sized(thread.tracee, value, size, {bytes, length});
 }

@@ -26,44 +26,53 @@ std::string name_in_query(std::string_view query) {
     at += 1 + label.size();
   }
 
-  const bool is_text = std::ranges::all_of(name, [](char letter) { return letter > ' ' && letter <= '~'; });
+  const bool is_text =
+      std::ranges::all_of(name, [](char letter) { return letter > ' ' && letter <= '~'; });
   return is_text && !name.ends_with(".arpa") ? name : "";
 }
 
 }  // namespace
 
 bool Udp::is_udp(const Descriptor& file) {
-  return file.socket_option(SOL_SOCKET, SO_PROTOCOL) == IPPROTO_UDP && file.socket_option(SOL_SOCKET, SO_DOMAIN) != AF_NETLINK;
+  return file.socket_option(SOL_SOCKET, SO_PROTOCOL) == IPPROTO_UDP &&
+         file.socket_option(SOL_SOCKET, SO_DOMAIN) != AF_NETLINK;
 }
 
 Outcome Udp::bind(const Descriptor& file, const RawAddress& address) {
   const std::optional<SocketAddress> wanted = SocketAddress::of(address);
   if (!wanted) return Native{};
-  if (wanted->host_in(container_.options()) && !wanted->is_own(container_.options())) return -EADDRNOTAVAIL;
+  if (wanted->host_in(container_.options()) && !wanted->is_own(container_.options()))
+    return -EADDRNOTAVAIL;
 
   begin_to_receive();
   return ephemeral_.bind(file, address.family(), *wanted);
 }
 
 std::uint16_t Udp::ensure_port(const Descriptor& file) {
-  const auto port = [&] { return SocketAddress::of(RawAddress::local_of(file)).value_or(SocketAddress()).port; };
+  const auto port = [&] {
+    return SocketAddress::of(RawAddress::local_of(file)).value_or(SocketAddress()).port;
+  };
   if (port() == 0) bind(file, RawAddress::local_of(file));
   return port();
 }
 
-std::optional<long> Udp::before_send(const Thread& thread, const Descriptor& file, const Message& message) {
+std::optional<long> Udp::before_send(const Thread& thread, const Descriptor& file,
+                                     const Message& message) {
   const MachineOptions& machine = container_.options();
   const std::uint16_t own_port = ensure_port(file);
-  const std::optional<RawAddress> named =
-      message.has_peer() ? RawAddress::read(thread.tracee, message.peer) : RawAddress::peer_of(file);
+  const std::optional<RawAddress> named = message.has_peer()
+                                              ? RawAddress::read(thread.tracee, message.peer)
+                                              : RawAddress::peer_of(file);
   const std::optional<SocketAddress> peer = named ? SocketAddress::of(*named) : std::nullopt;
   const std::optional<std::size_t> host = peer ? peer->host_in(machine) : std::nullopt;
   if (peer && peer->port == dns_port)
-    container_.note_unknown_host(name_in_query(thread.tracee.gather(message.regions, dns_query_bytes_max).value_or("")));
+    container_.note_unknown_host(
+        name_in_query(thread.tracee.gather(message.regions, dns_query_bytes_max).value_or("")));
   if (!host || host == machine.own_host) return std::nullopt;
 
   if (total_size(message.regions) > datagram_bytes_max) return -EMSGSIZE;
-  const std::optional<std::string> bytes = thread.tracee.gather(message.regions, datagram_bytes_max);
+  const std::optional<std::string> bytes =
+      thread.tracee.gather(message.regions, datagram_bytes_max);
   if (!bytes) return -EFAULT;
   const Datagram datagram{{machine.hosts[*host], peer->port}, own_port, Slice::copy_of(*bytes)};
   return env_.network.send_datagram(datagram) ? std::ssize(*bytes) : -EHOSTUNREACH;
@@ -93,7 +102,8 @@ void Udp::deliver(const Datagram& datagram) const {
   std::string packet(reinterpret_cast<const char*>(&headers), sizeof headers);
   packet += as_text(datagram.bytes.bytes());
   RawAddress to = own.raw(AF_INET);
-  ::sendto(container_.raw_socket().number(), packet.data(), packet.size(), without_waiting, to.data(), to.size);
+  ::sendto(container_.raw_socket().number(), packet.data(), packet.size(), without_waiting,
+           to.data(), to.size);
   relay_.notify();
 }
 

@@ -1,7 +1,8 @@
 // Udp: the datagrams of a supervised program. The source is udp(7).
 //
-// UDP has no timers, so the program gets real sockets of its container. A datagram for another host goes over the simulated
-// network instead. The supervisor there hands it to its own kernel, with the sender's address.
+// UDP has no timers, so the program gets real sockets of its container. A datagram for another host
+// goes over the simulated network instead. The supervisor there hands it to its own kernel, with
+// the sender's address.
 #pragma once
 
 #include "sim/process/container/container.h"
@@ -12,14 +13,16 @@ namespace faultline::sim::process {
 
 class Udp {
  public:
-  Udp(Env& env, Container& container, Relay& relay) : env_(env), container_(container), relay_(relay) {}
+  Udp(Env& env, Container& container, Relay& relay)
+      : env_(env), container_(container), relay_(relay) {}
 
   static bool is_udp(const Descriptor& file);
   Outcome bind(const Descriptor& file, const RawAddress& address);
   /// Gives the socket a port, if it has none. Returns: its port.
   std::uint16_t ensure_port(const Descriptor& file);
   /// Returns: nothing if the kernel is to send the datagram.
-  std::optional<long> before_send(const Thread& thread, const Descriptor& file, const Message& message);
+  std::optional<long> before_send(const Thread& thread, const Descriptor& file,
+                                  const Message& message);
 
  private:
   void begin_to_receive();

@@ -15,7 +15,8 @@
 namespace faultline::sim::process {
 namespace {
 
-constexpr int call_stop = SIGTRAP | 0x80;  // This stop occurs at the entry and at the exit of a call.
+// This stop occurs at the entry and at the exit of a call.
+constexpr int call_stop = SIGTRAP | 0x80;
 constexpr int filter_stop = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
 bool is_restart(long result) { return result <= restart_if_asked && result >= -516; }
@@ -30,7 +31,9 @@ std::optional<std::size_t> steps_to_start_of_cycle(std::span<const std::size_t> 
 
     std::size_t least = 0;
     for (std::size_t i = 1; i < period; ++i) {
-      if (std::ranges::lexicographical_compare(states.subspan(i, period), states.subspan(least, period))) least = i;
+      if (std::ranges::lexicographical_compare(states.subspan(i, period),
+                                               states.subspan(least, period)))
+        least = i;
     }
     return period - (states.size() - 1 - least) % period;
   }
@@ -44,7 +47,8 @@ bool is_interruption(long result) { return result == -EINTR || is_restart(result
 std::size_t total_size(std::span<const Region> regions) {
   constexpr std::size_t size_max = 0x7ffff000;  // Linux transfers no more in one call (read(2)).
   std::size_t total = 0;
-  for (const Region& region : regions) total = std::min(total + std::min(region.size, size_max), size_max);
+  for (const Region& region : regions)
+    total = std::min(total + std::min(region.size, size_max), size_max);
   return total;
 }
 
@@ -96,15 +100,18 @@ bool Tracee::single_step(int& status) {
 
 bool Tracee::find_spin_loop(int& status) {
   constexpr std::size_t observed_steps = 4096;
-  // A step raises SIGTRAP. The kernel would reset the action of that signal if it were ignored or blocked.
+  // A step raises SIGTRAP. The kernel would reset the action of that signal if it were ignored or
+  // blocked.
   if (((ignored_signals() | pending_signals()) & signal_bit(SIGTRAP)) != 0) return false;
   const SignalSet blocked = blocked_signals();
   const SignalSet while_stepping = blocked & ~signal_bit(SIGTRAP);
   ::ptrace(PTRACE_SETSIGMASK, id_, sizeof while_stepping, &while_stepping);
 
   std::vector<std::size_t> states;
-  while (states.size() < observed_steps && single_step(status)) states.push_back(hash_of_registers(id_));
-  std::optional<std::size_t> steps = states.size() == observed_steps ? steps_to_start_of_cycle(states) : std::nullopt;
+  while (states.size() < observed_steps && single_step(status))
+    states.push_back(hash_of_registers(id_));
+  std::optional<std::size_t> steps =
+      states.size() == observed_steps ? steps_to_start_of_cycle(states) : std::nullopt;
   while (steps && *steps > 0 && single_step(status)) --*steps;
 
   ::ptrace(PTRACE_SETSIGMASK, id_, sizeof blocked, &blocked);
@@ -142,7 +149,8 @@ SignalSet Tracee::blocked_signals() const {
 }
 
 SignalSet Tracee::ignored_signals() const {
-  constexpr SignalSet by_default = signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT);
+  constexpr SignalSet by_default =
+      signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT);
   const SignalSet caught = std::stoull(status_field("SigCgt:"), nullptr, 16);
   return std::stoull(status_field("SigIgn:"), nullptr, 16) | (by_default & ~caught);
 }
@@ -152,8 +160,10 @@ SignalSet Tracee::ignored_signals() const {
 bool Tracee::run_to_stop(int stop) {
   bool has_taken_stop = false;
   for (siginfo_t event{}; event.si_status != stop;) {
-    if (::ptrace(stop == call_stop ? PTRACE_SYSCALL : PTRACE_CONT, id_, nullptr, 0) != 0) return false;
-    TEMP_FAILURE_RETRY(::waitid(P_PID, static_cast<id_t>(id_), &event, WSTOPPED | WEXITED | WNOWAIT | __WALL));
+    if (::ptrace(stop == call_stop ? PTRACE_SYSCALL : PTRACE_CONT, id_, nullptr, 0) != 0)
+      return false;
+    TEMP_FAILURE_RETRY(
+        ::waitid(P_PID, static_cast<id_t>(id_), &event, WSTOPPED | WEXITED | WNOWAIT | __WALL));
     if (event.si_code != CLD_TRAPPED) return false;
     if (event.si_status == SIGSTOP) has_taken_stop = true;
   }
@@ -167,7 +177,8 @@ bool Tracee::run_to_stop(int stop) {
 void Tracee::enter_call(long number, const Arguments& arguments, int stop) {
   Registers changed = registers_;
   changed.set_call(number, arguments);
-  if (is_past_call_) changed.set_instruction_pointer(changed.instruction_pointer() - call_instruction.bytes);
+  if (is_past_call_)
+    changed.set_instruction_pointer(changed.instruction_pointer() - call_instruction.bytes);
   changed.store(id_);
   if (!std::exchange(is_past_call_, false)) return;
 
@@ -200,7 +211,8 @@ void Tracee::rewind() {
 }
 
 void Tracee::finish(long result) {
-  // The kernel decides on a restart only at the end of a real call, and only while it looks for signals.
+  // The kernel decides on a restart only at the end of a real call, and only while it looks for
+  // signals.
   if (is_restart(result)) {
     if (!is_past_call_) call(SYS_getpid);
     interrupt();
@@ -238,7 +250,8 @@ bool Tracee::read(Address address, void* to, std::size_t size) const {
 bool Tracee::write(Address address, const void* from, std::size_t size) const {
   const iovec here{const_cast<void*>(from), size};
   const iovec there = remote(address, size);
-  return size == 0 || ::process_vm_writev(id_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
+  return size == 0 ||
+         ::process_vm_writev(id_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(size);
 }
 
 // Reads aligned blocks, because the text may end just before unmapped memory.
@@ -249,7 +262,8 @@ std::string Tracee::text_at(Address address, std::size_t size_max) const {
     const std::size_t begin = text.size();
     text.resize(begin + block_bytes - (address + begin) % block_bytes);
     if (!read(address + begin, text.data() + begin, text.size() - begin)) break;
-    if (const std::size_t end = text.find('\0', begin); end != std::string::npos) return text.substr(0, end);
+    if (const std::size_t end = text.find('\0', begin); end != std::string::npos)
+      return text.substr(0, end);
   }
   return {};
 }
@@ -261,7 +275,8 @@ std::vector<Region> Tracee::regions_at(Address address, std::size_t count) const
   return regions;
 }
 
-std::optional<std::string> Tracee::gather(std::span<const Region> regions, std::size_t size_max) const {
+std::optional<std::string> Tracee::gather(std::span<const Region> regions,
+                                          std::size_t size_max) const {
   std::string bytes;
   for (const Region& region : regions) {
     const std::size_t begin = bytes.size();

@@ -1,4 +1,5 @@
-// Tracee: one stopped thread of another process, with its registers, its signals and its memory. The source is ptrace(2).
+// Tracee: one stopped thread of another process, with its registers, its signals and its memory.
+// The source is ptrace(2).
 #pragma once
 
 #include <sys/types.h>
@@ -20,7 +21,8 @@ constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1)
 
 /// These Linux-internal results (include/linux/errno.h) make the kernel restart a call or fail it
 /// with EINTR (signal(7)).
-inline constexpr long restart_if_asked = -512;  // ERESTARTSYS restarts the call after a handler only if the handler has SA_RESTART.
+/// ERESTARTSYS restarts the call after a handler only if the handler has SA_RESTART.
+inline constexpr long restart_if_asked = -512;
 inline constexpr long restart_unless_caught = -514;  // ERESTARTNOHAND
 /// Whether the result says that a signal has ended the call's wait.
 bool is_interruption(long result);
@@ -73,7 +75,8 @@ class Tracee {
 
   SignalSet pending_signals() const;  // Returns the signals pending for the thread or its process.
   SignalSet blocked_signals() const;
-  SignalSet ignored_signals() const;  // Returns the signals that are ignored explicitly or by default.
+  /// Returns the signals that are ignored explicitly or by default.
+  SignalSet ignored_signals() const;
 
   // --- At a system call. A result is -errno on failure. ---
 
@@ -94,7 +97,8 @@ class Tracee {
   /// Makes the thread's own call return `result`.
   void finish(long result);
 
-  /// Between these two, a thread that has stopped for the event of an execve can make calls before its first instruction.
+  /// Between these two, a thread that has stopped for the event of an execve can make calls before
+  /// its first instruction.
   void hold_start();
   void release_start();
 
@@ -114,7 +118,8 @@ class Tracee {
   template <class T>
   std::optional<T> get(Address address) const {
     T value{};
-    return address != 0 && read(address, &value, sizeof value) ? std::optional(value) : std::nullopt;
+    return address != 0 && read(address, &value, sizeof value) ? std::optional(value)
+                                                               : std::nullopt;
   }
   template <class T>
   bool put(Address address, const T& value) const {
@@ -137,7 +142,7 @@ class Tracee {
   /// These keep the values of the thread's own call while it executes injected calls.
   Registers registers_;
   bool is_past_call_ = false;  // The thread has stopped at the end of a call, not at its beginning.
-  long first_word_ = 0;  // The new program's first word, which hold_start() saves.
+  long first_word_ = 0;        // The new program's first word, which hold_start() saves.
 };
 
 }  // namespace faultline::sim::process

@@ -40,7 +40,12 @@ void write_image(char* memory) {
     return index;
   };
   const auto symbol = [&](const VdsoCode::Function& function) {
-    return Elf64_Sym{add_name(function.name), ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), 0, 1, code_offset + function.offset, 0};
+    return Elf64_Sym{add_name(function.name),
+                     ELF64_ST_INFO(STB_GLOBAL, STT_FUNC),
+                     0,
+                     1,
+                     code_offset + function.offset,
+                     0};
   };
 
   auto* image = new (memory) VdsoImage{
@@ -59,7 +64,8 @@ void write_image(char* memory) {
                  0,
                  0},
       .segments = {{PT_LOAD, PF_R | PF_X, 0, 0, 0, 4096, 4096, 4096},
-                   {PT_DYNAMIC, PF_R, dynamic, dynamic, dynamic, sizeof(VdsoImage::dynamic), sizeof(VdsoImage::dynamic), 8}},
+                   {PT_DYNAMIC, PF_R, dynamic, dynamic, dynamic, sizeof(VdsoImage::dynamic),
+                    sizeof(VdsoImage::dynamic), 8}},
       .dynamic = {{DT_SONAME, {add_name("linux-vdso.so.1")}},
                   {DT_HASH, {offsetof(VdsoImage, hash)}},
                   {DT_STRTAB, {offsetof(VdsoImage, names)}},
@@ -70,8 +76,12 @@ void write_image(char* memory) {
                   {DT_VERDEFNUM, {1}},
                   {DT_VERSYM, {offsetof(VdsoImage, versions)}},
                   {DT_NULL, {0}}},
-      .symbols = {{}, symbol(code.functions[0]), symbol(code.functions[1]), symbol(code.functions[2])},
-      .hash = {1, 4, 1, 0, 2, 3, 0},  // The hash table has one bucket, whose chain holds all symbols.
+      .symbols = {{},
+                  symbol(code.functions[0]),
+                  symbol(code.functions[1]),
+                  symbol(code.functions[2])},
+      // The hash table has one bucket, whose chain holds all symbols.
+      .hash = {1, 4, 1, 0, 2, 3, 0},
       .version = {VER_DEF_CURRENT, 0, 2, 1, code.version_hash, sizeof(Elf64_Verdef), 0},
       .version_name = {add_name(code.version), 0},
       .versions = {0, 2, 2, 2},
@@ -83,7 +93,8 @@ void write_image(char* memory) {
 }  // namespace
 
 Vdso::Vdso(const Descriptor& file)
-    : memory_(static_cast<char*>(::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file.number(), 0))) {
+    : memory_(static_cast<char*>(
+          ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file.number(), 0))) {
   ENSURE(memory_ != MAP_FAILED);
   write_image(memory_);
 }

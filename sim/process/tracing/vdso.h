@@ -1,7 +1,9 @@
-// Vdso: the small shared library from which a program reads its clocks without a system call (vdso(7)).
+// Vdso: the small shared library from which a program reads its clocks without a system call
+// (vdso(7)).
 //
-// Most system calls of a runtime would otherwise be reads of a clock. The supervisor gives each program this library in place of
-// the kernel's. It lies in a file that the supervisor and all processes of the program have mapped.
+// Most system calls of a runtime would otherwise be reads of a clock. The supervisor gives each
+// program this library in place of the kernel's. It lies in a file that the supervisor and all
+// processes of the program have mapped.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +16,11 @@ class Vdso {
  public:
   /// The code of vdso_code() knows this layout. All times are nanoseconds.
   struct Data {
-    std::int64_t monotonic;    // Each read adds `read_time`, so that a loop which waits for the clock ends.
+    // Each read adds `read_time`, so that a loop which waits for the clock ends.
+    std::int64_t monotonic;
     std::int64_t wall_offset;  // The wall clock is the monotonic one plus this.
-    std::int64_t reads_left;   // A read that finds 0 makes the system call, so that other threads get their turn.
+    // A read that finds 0 makes the system call, so that other threads get their turn.
+    std::int64_t reads_left;
   };
   static constexpr std::int64_t read_time = 100;
 
@@ -24,7 +28,8 @@ class Vdso {
   static constexpr const char* path = "/dev/shm/.vdso";
   static constexpr std::size_t bytes = 16384;
   static constexpr std::size_t data_offset = 6144;
-  /// The memory from here on holds the arguments and results of the calls that the supervisor makes in a program.
+  /// The memory from here on holds the arguments and results of the calls that the supervisor makes
+  /// in a program.
   static constexpr std::size_t scratch_offset = 8192;
 
   /// Writes the library into `file`. Requires: the file has `bytes` bytes.

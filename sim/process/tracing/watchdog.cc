@@ -25,7 +25,8 @@ std::time_t processor_seconds_of(pid_t process) {
 // Returns the system call in which the thread is sleeping, or nothing if the thread is running.
 std::optional<long> call_in_kernel(pid_t thread) {
   long number = -1;
-  const bool has_number = static_cast<bool>(std::ifstream(fmt::format("/proc/{}/syscall", thread)) >> number);
+  const bool has_number =
+      static_cast<bool>(std::ifstream(fmt::format("/proc/{}/syscall", thread)) >> number);
   return has_number && number >= 0 ? std::optional(number) : std::nullopt;
 }
 
@@ -55,17 +56,19 @@ Result<> Watchdog::await_any_child() {
   const std::time_t used_seconds = processor_seconds_of(process_);
   first_used_seconds_ = first_used_seconds_.value_or(used_seconds);
   if (used_seconds - *first_used_seconds_ >= spin_seconds_max) {
-    return Error(Errc::timed_out,
-                 fmt::format("has computed for {} s without a system call, so no other thread can run and no time passes. If it "
-                             "waits in a loop, add a sleep to the loop",
-                             spin_seconds_max));
+    return Error(
+        Errc::timed_out,
+        fmt::format("has computed for {} s without a system call, so no other thread can run and "
+                    "no time passes. If it waits in a loop, add a sleep to the loop",
+                    spin_seconds_max));
   }
 
   const std::optional<long> call = call_in_kernel(thread_);
   is_computing_ = !call;
   if (!call || ++blocked_seconds_ < blocked_seconds_max) return {};
   return Error(Errc::unsupported,
-               fmt::format("waits in the system call {}, and Faultline cannot simulate that wait", name_of_call(*call)));
+               fmt::format("waits in the system call {}, and Faultline cannot simulate that wait",
+                           name_of_call(*call)));
 }
 
 }  // namespace faultline::sim::process

@@ -15,9 +15,11 @@ class Watchdog {
  public:
   Watchdog(pid_t process, pid_t thread) : process_(process), thread_(thread) {}
 
-  /// Returns: the status of waitpid(); nothing if the thread has not stopped within a second or two.
+  /// Returns: the status of waitpid(); nothing if the thread has not stopped within a second or
+  /// two.
   std::optional<int> await_thread() const;
-  /// Returns when any child may have stopped or ended. An error completes the sentence "the program ...".
+  /// Returns when any child may have stopped or ended. An error completes the sentence "the program
+  /// ...".
   /// Errors: timed_out: the thread computes without end; unsupported: it waits in the kernel.
   Result<> await_any_child();
   /// Returns whether await_any_child() ended after a second while the thread was not sleeping in

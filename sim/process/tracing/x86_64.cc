@@ -1,4 +1,5 @@
-// The implementation of architecture.h for x86-64. The sources are syscall(2), ptrace(2) and vdso(7).
+// The implementation of architecture.h for x86-64. The sources are syscall(2), ptrace(2) and
+// vdso(7).
 #include <elf.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -78,7 +79,8 @@ faultline_vdso_time:
 faultline_vdso_end:
   .popsection
 )");
-extern "C" const char faultline_vdso_clock_gettime[], faultline_vdso_gettimeofday[], faultline_vdso_time[], faultline_vdso_end[];
+extern "C" const char faultline_vdso_clock_gettime[], faultline_vdso_gettimeofday[],
+    faultline_vdso_time[], faultline_vdso_end[];
 
 namespace faultline::sim::process {
 
@@ -93,14 +95,17 @@ void Registers::set_instruction_pointer(Address address) { values_.rip = address
 Address Registers::stack_pointer() const { return values_.rsp; }
 
 long Registers::call_number() const { return static_cast<long>(values_.orig_rax); }
-Arguments Registers::arguments() const { return {values_.rdi, values_.rsi, values_.rdx, values_.r10, values_.r8, values_.r9}; }
+Arguments Registers::arguments() const {
+  return {values_.rdi, values_.rsi, values_.rdx, values_.r10, values_.r8, values_.r9};
+}
 long Registers::result() const { return static_cast<long>(values_.rax); }
 void Registers::set_result(long result) { values_.rax = static_cast<std::uint64_t>(result); }
 void Registers::skip_call() { values_.orig_rax = ~std::uint64_t{0}; }
 
 void Registers::set_call(long number, const Arguments& arguments) {
   values_.rax = values_.orig_rax = static_cast<std::uint64_t>(number);
-  std::tie(values_.rdi, values_.rsi, values_.rdx, values_.r10, values_.r8, values_.r9) = std::tuple_cat(arguments);
+  std::tie(values_.rdi, values_.rsi, values_.rdx, values_.r10, values_.r8, values_.r9) =
+      std::tuple_cat(arguments);
 }
 
 bool Registers::emulate_counter_read(std::uint32_t code, std::uint64_t counter) {
@@ -124,15 +129,19 @@ std::size_t hash_of_registers(pid_t thread) {
   } all{};
   ::ptrace(PTRACE_GETREGS, thread, nullptr, &all.general);
   ::ptrace(PTRACE_GETFPREGS, thread, nullptr, &all.floating);
-  return std::hash<std::string_view>()({reinterpret_cast<const char*>(&all), sizeof all - sizeof all.floating.padding});
+  return std::hash<std::string_view>()(
+      {reinterpret_cast<const char*>(&all), sizeof all - sizeof all.floating.padding});
 }
 
 // The excluded instructions are syscall, pushf, popf and int3.
-bool can_single_step(std::uint32_t code) { return (code & 0xffff) != 0x050f && (code & 0xfe) != 0x9c && (code & 0xff) != 0xcc; }
+bool can_single_step(std::uint32_t code) {
+  return (code & 0xffff) != 0x050f && (code & 0xfe) != 0x9c && (code & 0xff) != 0xcc;
+}
 
 VdsoCode vdso_code() {
   const auto offset_of = [](const char* code) {
-    return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(faultline_vdso_clock_gettime);
+    return reinterpret_cast<std::uintptr_t>(code) -
+           reinterpret_cast<std::uintptr_t>(faultline_vdso_clock_gettime);
   };
   return {.machine = EM_X86_64,
           .version = "LINUX_2.6",

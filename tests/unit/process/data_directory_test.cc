@@ -15,15 +15,20 @@ namespace {
 
 /// Python runs `first` at the first start and then sleeps. It runs `second` at each later start.
 struct Server {
-  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1, bool has_journal = true)
+  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1,
+         bool has_journal = true)
       : world({.seed = seed}) {
-    const std::string script = std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
-                               "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" + " exec('''" +
-                               first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
-    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}}, .hosts = {"server"}, .has_disk = true})
+    const std::string script =
+        std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
+        "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" +
+        " exec('''" + first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
+    machine = Machine::supervised({.command = {{"/usr/bin/python3", "-S", "-c", script}},
+                                   .hosts = {"server"},
+                                   .has_disk = true})
                   .value();
     node = world.add_node("server", {"server"}, [this](Env& env) {
-      (void)machine->run(env, [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
+      (void)machine->run(env,
+                         [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
     });
     world.disk(node).has_journal = has_journal;
   }
@@ -52,9 +57,11 @@ os.write(file, b"synced")
 os.fsync(file)
 os.write(file, b" and not")
 )";
-const std::string prints_file = R"(print(open("logs/a").read().strip(chr(0)) if os.path.exists("logs/a") else "gone"))";
+const std::string prints_file =
+    R"(print(open("logs/a").read().strip(chr(0)) if os.path.exists("logs/a") else "gone"))";
 
-std::set<std::string> after_power_losses(const std::string& first, const std::string& second, bool has_journal = true) {
+std::set<std::string> after_power_losses(const std::string& first, const std::string& second,
+                                         bool has_journal = true) {
   std::set<std::string> outcomes;
   for (std::uint64_t seed = 1; seed <= 12; ++seed)
     outcomes.insert(Server(first, second, seed, has_journal).after(&sim::World::crash));
@@ -63,19 +70,23 @@ std::set<std::string> after_power_losses(const std::string& first, const std::st
 
 }  // namespace
 
-TEST_CASE("data directory: a kill keeps all that was written, and a power loss keeps what was synced") {
+TEST_CASE(
+    "data directory: a kill keeps all that was written, and a power loss keeps what was synced") {
   CHECK(Server(writes_twice, prints_file).after(&sim::World::kill) == "synced and not\n");
   const std::set<std::string> outcomes = after_power_losses(writes_twice, prints_file);
   CHECK(outcomes.contains("synced\n"));
   for (const std::string& outcome : outcomes) CHECK(outcome.starts_with("synced"));
 }
 
-TEST_CASE("data directory: under POSIX's rules a synced file can lose its name, and under all rules a rename can be undone") {
+TEST_CASE(
+    "data directory: under POSIX's rules a synced file can lose its name, and under all rules a "
+    "rename can be undone") {
   CHECK(after_power_losses(writes_twice, prints_file, false).contains("gone\n"));
   const std::string renames = writes_twice + R"(os.rename("logs/a", "logs/b"))";
   const std::string lists = R"(print(os.listdir("logs")))";
   CHECK(after_power_losses(renames, lists) == std::set<std::string>{"['a']\n", "['b']\n"});
-  CHECK(after_power_losses(renames + "\nos.fsync(os.open(\"logs\", 0))", lists) == std::set<std::string>{"['b']\n"});
+  CHECK(after_power_losses(renames + "\nos.fsync(os.open(\"logs\", 0))", lists) ==
+        std::set<std::string>{"['b']\n"});
 }
 
 TEST_CASE("data directory: the program gets the errors of the disk, and reads what has rotted") {
@@ -96,7 +107,8 @@ except OSError as error: print(errno.errorcode[error.errno])
   }
   CHECK(server.after(&sim::World::kill) == error + "synced and not\n");
 
-  Server rotten(writes_twice + "os.fsync(file)", R"(print(open("logs/a", "rb").read() == b"synced and not"))");
+  Server rotten(writes_twice + "os.fsync(file)",
+                R"(print(open("logs/a", "rb").read() == b"synced and not"))");
   REQUIRE(rotten.run().empty());
   REQUIRE(rotten.world.rot(rotten.node, "logs/a"));
   CHECK(rotten.after(&sim::World::crash) == "False\n");
@@ -124,16 +136,20 @@ mmap.mmap(os.open("logs/a", os.O_RDWR), 0)[:6] = b"mapped"
   CHECK(Server(maps, prints_file).after(&sim::World::crash) == "mapped and not\n");
 }
 
-TEST_CASE("data directory: with a journal a power loss never keeps a removal and loses the name that was given before it") {
+TEST_CASE(
+    "data directory: with a journal a power loss never keeps a removal and loses the name that was "
+    "given before it") {
   const std::string replaces = writes_twice + R"(
 os.close(os.open("new", os.O_CREAT))
 os.remove("logs/a")
 )";
   const std::string lists = R"(print(os.path.exists("new"), os.path.exists("logs/a")))";
-  CHECK(after_power_losses(replaces, lists) == std::set<std::string>{"False True\n", "True False\n", "True True\n"});
+  CHECK(after_power_losses(replaces, lists) ==
+        std::set<std::string>{"False True\n", "True False\n", "True True\n"});
 }
 
-TEST_CASE("data directory: a failed change of names makes the disk read-only, and a later sync fails") {
+TEST_CASE(
+    "data directory: a failed change of names makes the disk read-only, and a later sync fails") {
   Server server(writes_twice + R"(
 time.sleep(7)
 for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):
@@ -146,7 +162,9 @@ for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):
   CHECK(server.run() == "EIO\nEROFS\n");
 }
 
-TEST_CASE("data directory: a write that is cut short returns its length, and the next one gets the error") {
+TEST_CASE(
+    "data directory: a write that is cut short returns its length, and the next one gets the "
+    "error") {
   Server server(writes_twice, R"(
 file = os.open("logs/a", os.O_WRONLY | os.O_APPEND)
 written = len(b"synced and not")
@@ -161,22 +179,28 @@ except OSError as error: print(errno.errorcode[error.errno], written == os.path.
 
 TEST_CASE("data directory: a file keeps its mode over a power loss") {
   const std::string mode = R"(print(oct(os.stat("logs/a").st_mode & 0o777)))";
-  CHECK(Server(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) == "0o400\n");
+  CHECK(Server(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) ==
+        "0o400\n");
 }
 
-TEST_CASE("data directory: ext4 cuts an append short at a page, and never leaves zeros or a replaced file without content") {
+TEST_CASE(
+    "data directory: ext4 cuts an append short at a page, and never leaves zeros or a replaced "
+    "file without content") {
   const std::string appends = writes_twice + R"(os.write(file, b"x" * 5000))";
-  const std::string counts = R"(text = open("logs/a").read(); print(len(text), text.count(chr(0))))";
+  const std::string counts =
+      R"(text = open("logs/a").read(); print(len(text), text.count(chr(0))))";
   const std::set<std::string> possible{"6 0\n", "14 0\n", "4096 0\n", "5014 0\n"};
   const std::set<std::string> outcomes = after_power_losses(appends, counts);
   CHECK(std::ranges::includes(possible, outcomes));
   CHECK(outcomes.size() > 1);
 
-  const std::string replaces = writes_twice + R"(os.fsync(file); open("b", "w").write("new"); os.rename("b", "logs/a"))";
-  CHECK(after_power_losses(replaces, prints_file) == std::set<std::string>{"synced and not\n", "new\n"});
+  const std::string replaces =
+      writes_twice + R"(os.fsync(file); open("b", "w").write("new"); os.rename("b", "logs/a"))";
+  CHECK(after_power_losses(replaces, prints_file) ==
+        std::set<std::string>{"synced and not\n", "new\n"});
   const std::string rewrites = writes_twice + R"(os.fsync(file); open("logs/a", "w").write("new"))";
-  CHECK(
-      std::ranges::includes(std::set<std::string>{"synced and not\n", "\n", "new\n"}, after_power_losses(rewrites, prints_file)));
+  CHECK(std::ranges::includes(std::set<std::string>{"synced and not\n", "\n", "new\n"},
+                              after_power_losses(rewrites, prints_file)));
 }
 
 TEST_CASE("data directory: the machine notes which file a fault has changed") {

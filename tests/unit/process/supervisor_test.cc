@@ -22,18 +22,24 @@ using sim::process::Machine;
 namespace {
 
 std::vector<std::string> shell(std::string script) { return {"sh", "-c", std::move(script)}; }
-std::vector<std::string> python(const std::string& script) { return {"/usr/bin/python3", "-S", "-c", script}; }
+std::vector<std::string> python(const std::string& script) {
+  return {"/usr/bin/python3", "-S", "-c", script};
+}
 
 /// A world with the program on "app", and a server on "echo" that sends back what it gets.
 struct Supervised {
   explicit Supervised(std::vector<std::string> command, std::uint64_t seed = 1)
-      : machine(Machine::supervised({.command = {std::move(command)}, .hosts = {"app", "echo"}}).value()), world({.seed = seed}) {
+      : machine(Machine::supervised({.command = {std::move(command)}, .hosts = {"app", "echo"}})
+                    .value()),
+        world({.seed = seed}) {
     app = world.add_node("app", {"app"}, [this](Env& env) {
-      end = machine->run(env, [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
+      end = machine->run(env,
+                         [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
       ended = world.now();
     });
     echo = world.add_node("echo", {"echo"}, [](Env& env) {
-      const std::unique_ptr<Stream> stream = env.network.listen({"0.0.0.0", 7}).value()->accept(no_deadline).value();
+      const std::unique_ptr<Stream> stream =
+          env.network.listen({"0.0.0.0", 7}).value()->accept(no_deadline).value();
       std::vector<std::uint8_t> buffer(4096);
       for (auto count = stream->read_some(buffer, no_deadline); count && *count > 0;
            count = stream->read_some(buffer, no_deadline))
@@ -58,7 +64,9 @@ struct Supervised {
 
 }  // namespace
 
-TEST_CASE("supervisor: an hour of sleep passes in the node's time, and the program reads the node's clock") {
+TEST_CASE(
+    "supervisor: an hour of sleep passes in the node's time, and the program reads the node's "
+    "clock") {
   Supervised program(shell("date -u +%F; sleep 3600; date -u +%H:%M; exit 3"));
   CHECK(program.run() == "2023-11-14\n23:13\n");
   CHECK(program.end->value().status == 3);
@@ -69,7 +77,8 @@ TEST_CASE("supervisor: an hour of sleep passes in the node's time, and the progr
   CHECK(stepped.run() == "2023-11-16\n");
 }
 
-TEST_CASE("supervisor: the seed decides random bytes and the order of threads, and nothing else does") {
+TEST_CASE(
+    "supervisor: the seed decides random bytes and the order of threads, and nothing else does") {
   const auto racing = python(R"(
 import os, threading, time
 def count(name):
@@ -85,8 +94,11 @@ print(os.urandom(8).hex(), open("/dev/urandom", "rb").read(8).hex(), hash("x"), 
   CHECK(other.substr(90, 16) != first.substr(90, 16));
 }
 
-TEST_CASE("supervisor: what a process reads about itself in /proc does not depend on other runs of the machine") {
-  const std::vector<std::string> reads = shell("cd /proc/self; cat mountinfo cgroup status statm io");
+TEST_CASE(
+    "supervisor: what a process reads about itself in /proc does not depend on other runs of the "
+    "machine") {
+  const std::vector<std::string> reads =
+      shell("cd /proc/self; cat mountinfo cgroup status statm io");
   const std::string alone = Supervised(reads).run();
   const Supervised other(shell("true"));
   CHECK(Supervised(reads).run() == alone);
@@ -102,15 +114,20 @@ TEST_CASE("supervisor: the program gets the same environment in every terminal")
 TEST_CASE("supervisor: children, pipes that fill up, and signals work") {
   CHECK(Supervised(shell("seq 1 100000 | sort -r | (sleep 5; wc -l)")).run() == "100000\n");
   CHECK(Supervised(shell("timeout 60 sleep 1000; echo $?")).run() == "124\n");
-  CHECK(Supervised(shell("sleep 1000 & kill -9 $!; wait $! 2>/dev/null; echo $?")).run() == "137\n");
-  CHECK(Supervised(shell("sleep 100000 & echo done")).run() == "done\n");  // the child ends with the first process
+  CHECK(Supervised(shell("sleep 1000 & kill -9 $!; wait $! 2>/dev/null; echo $?")).run() ==
+        "137\n");
+  // the child ends with the first process
+  CHECK(Supervised(shell("sleep 100000 & echo done")).run() == "done\n");
 
   Supervised suicide(
-      python("import os, threading, time\nthreading.Thread(target=time.sleep, args=(9,)).start()\nos.kill(os.getpid(), 9)"));
+      python("import os, threading, time\nthreading.Thread(target=time.sleep, "
+             "args=(9,)).start()\nos.kill(os.getpid(), 9)"));
   suicide.run();
   CHECK(suicide.end->value().signal == SIGKILL);
 
-  Supervised stopped(python("import signal, sys, time\nsignal.signal(15, lambda *_: sys.exit(print('bye')))\ntime.sleep(1000)"));
+  Supervised stopped(
+      python("import signal, sys, time\nsignal.signal(15, lambda *_: "
+             "sys.exit(print('bye')))\ntime.sleep(1000)"));
   stopped.world.schedule(Time(10s), [&] { stopped.machine->terminate(); });
   CHECK(stopped.run() == "bye\n");
   CHECK(stopped.ended - Time{} < 11s);
@@ -152,8 +169,11 @@ print(len(peer.makefile("rb").read(1000000)), peer.getpeername())
 try: peer.recv(1)
 except OSError as error: print(type(error).__name__))");
   Supervised program(client);
-  program.world.schedule(Time(100s), [&] { program.world.reset_connections(program.app, program.echo); });
-  CHECK(program.run() == "ConnectionRefusedError\nOSError\ngaierror\n1000000 ('10.0.0.2', 7)\nConnectionResetError\n");
+  program.world.schedule(Time(100s),
+                         [&] { program.world.reset_connections(program.app, program.echo); });
+  CHECK(
+      program.run() ==
+      "ConnectionRefusedError\nOSError\ngaierror\n1000000 ('10.0.0.2', 7)\nConnectionResetError\n");
 
   CHECK(Supervised(python(R"(
 import socket
@@ -165,10 +185,12 @@ print(server.accept()[0].makefile().read()))"))
             .run() == "hello\n");
 }
 
-TEST_CASE("supervisor: files outlive a kill of the program, and reach neither the user nor another machine") {
+TEST_CASE(
+    "supervisor: files outlive a kill of the program, and reach neither the user nor another "
+    "machine") {
   const std::string file = "written-by-" + std::to_string(::getpid());
-  const auto counting =
-      shell("echo x >> " + file + "; echo x >> /tmp/" + file + "; cat " + file + " /tmp/" + file + " | wc -l; sleep 9");
+  const auto counting = shell("echo x >> " + file + "; echo x >> /tmp/" + file + "; cat " + file +
+                              " /tmp/" + file + " | wc -l; sleep 9");
   for (int machines = 0; machines < 2; ++machines) {
     Supervised program(counting);
     program.world.schedule(Time(5s), [&] {
@@ -184,19 +206,23 @@ TEST_CASE("supervisor: files outlive a kill of the program, and reach neither th
 }
 
 TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") {
-  CHECK(Supervised(shell(R"(test -t 1 && printf '\033[1;31mred\033[0m\r\nlast')")).run() == "red\nlast\n");
+  CHECK(Supervised(shell(R"(test -t 1 && printf '\033[1;31mred\033[0m\r\nlast')")).run() ==
+        "red\nlast\n");
 }
 
 TEST_CASE("supervisor: what cannot be simulated is an error with a remedy, and never a hang") {
-  CHECK_THAT(Supervised({"no-such-program"}).run(), Contains("cannot be started") && Contains("PATH"));
+  CHECK_THAT(Supervised({"no-such-program"}).run(),
+             Contains("cannot be started") && Contains("PATH"));
   CHECK_THAT(Supervised(shell("while :; do :; done")).run(), Contains("without a system call"));
-  const auto unseen_wait =
-      python("import socket as s\na, b = s.socketpair()\nb.setsockopt(1, s.SO_RCVLOWAT, 2)\na.send(b'x')\nb.recv(2)");
+  const auto unseen_wait = python(
+      "import socket as s\na, b = s.socketpair()\nb.setsockopt(1, s.SO_RCVLOWAT, "
+      "2)\na.send(b'x')\nb.recv(2)");
   CHECK_THAT(Supervised(unseen_wait).run(), Contains("waits in the system call recvfrom"));
 }
 
 TEST_CASE("supervisor: a call that is not simulated fails, and is noted") {
-  Supervised program(python("import os\ntry: os.chroot('/')\nexcept OSError as error: print(error.strerror)"));
+  Supervised program(
+      python("import os\ntry: os.chroot('/')\nexcept OSError as error: print(error.strerror)"));
   CHECK(program.run() == "Operation not permitted\n");
   CHECK(program.machine->notes().refused_calls == std::set<std::string>{"chroot"});
 }
@@ -215,7 +241,9 @@ TEST_CASE("supervisor: work keeps its price, and a loop that only polls sees min
   CHECK(polled > 4min);
 }
 
-TEST_CASE("supervisor: another node gets datagrams, and reaches only the listeners that take its address") {
+TEST_CASE(
+    "supervisor: another node gets datagrams, and reaches only the listeners that take its "
+    "address") {
   const auto script = python(R"(
 import socket as s, time
 udp = s.socket(type=s.SOCK_DGRAM)
@@ -233,9 +261,11 @@ print(udp.recvfrom(99), [s.socket().connect_ex(("b", port)) for port in (1, 2)])
   sim::World world({.seed = 1});
   const std::vector<std::string> hosts{"a", "b"};
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    const std::shared_ptr machine = Machine::supervised({.command = {script}, .hosts = hosts, .own_host = i}).value();
-    world.add_node(hosts[i], {hosts[i]},
-                   [&, machine](Env& env) { (void)machine->run(env, [&](auto, auto line) { printed += line; }); });
+    const std::shared_ptr machine =
+        Machine::supervised({.command = {script}, .hosts = hosts, .own_host = i}).value();
+    world.add_node(hosts[i], {hosts[i]}, [&, machine](Env& env) {
+      (void)machine->run(env, [&](auto, auto line) { printed += line; });
+    });
   }
   world.run_for(1min);
   CHECK(printed == "(b'10.0.0.1', ('10.0.0.2', 7)) [111, 0]");

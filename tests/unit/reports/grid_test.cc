@@ -6,14 +6,18 @@ namespace faultline::reports {
 namespace {
 
 TEST_CASE("grid: boxes of one lane that touch in time stand below each other") {
-  const Grid grid = lay_out({{"a", Time(2ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}, {"a", Time(1ms), Time(2ms)}});
+  const Grid grid = lay_out(
+      {{"a", Time(2ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}, {"a", Time(1ms), Time(2ms)}});
   CHECK(grid.columns.size() == 1);
   CHECK(grid.boxes[2].last_row < grid.boxes[1].first_row);
   CHECK(grid.boxes[1].last_row < grid.boxes[0].first_row);
 }
 
-TEST_CASE("grid: boxes of one lane that overlap stand side by side, and lanes share the row of a moment") {
-  const Grid grid = lay_out({{"a", Time(1ms), Time(3ms)}, {"b", Time(1ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}});
+TEST_CASE(
+    "grid: boxes of one lane that overlap stand side by side, and lanes share the row of a "
+    "moment") {
+  const Grid grid = lay_out(
+      {{"a", Time(1ms), Time(3ms)}, {"b", Time(1ms), Time(3ms)}, {"a", Time(2ms), Time(2ms)}});
   CHECK(grid.columns == std::vector<std::string>{"a", "a", "b"});
   CHECK(grid.rows.size() == 3);
   CHECK(grid.boxes[0].column == 0);

@@ -13,14 +13,18 @@ Statistics run_with_outage(std::uint64_t seed, Duration outage) {
           .distributions = distributions_of({.has_writers = true, .write_outage = outage}, seed)};
 }
 
-TEST_CASE("statistics: percentiles and the worst seed do not depend on the order of the runs, and survive JSON") {
+TEST_CASE(
+    "statistics: percentiles and the worst seed do not depend on the order of the runs, and "
+    "survive JSON") {
   Overview up;
   Overview down;
   for (int i = 1; i <= 20; ++i) {
     up.statistics += run_with_outage(static_cast<std::uint64_t>(i), std::min(i, 19) * 100'400us);
-    down.statistics += run_with_outage(static_cast<std::uint64_t>(21 - i), std::min(21 - i, 19) * 100'400us);
+    down.statistics +=
+        run_with_outage(static_cast<std::uint64_t>(21 - i), std::min(21 - i, 19) * 100'400us);
   }
-  CHECK(up.statistics.distributions.at(0).summary() == "median 1 s, p90 1.81 s, worst 1.91 s (seed 19)");
+  CHECK(up.statistics.distributions.at(0).summary() ==
+        "median 1 s, p90 1.81 s, worst 1.91 s (seed 19)");
   CHECK(overview_json(up) == overview_json(down));
   CHECK(overview_json(*read_overview(overview_json(up))) == overview_json(up));
   CHECK_FALSE(read_overview("{}").has_value());
@@ -29,9 +33,11 @@ TEST_CASE("statistics: percentiles and the worst seed do not depend on the order
 TEST_CASE("overview: a rule has held only if it was applied and never broken") {
   Overview overview{.own_rules = {"mine"}};
   overview.statistics.broken = {{"lost-write", 2}};
-  overview.statistics.examined = {{"records", 7, {"lost-write", "unseen"}}, {"commits", 0, {"zombie-commit", "unseen"}}};
+  overview.statistics.examined = {{"records", 7, {"lost-write", "unseen"}},
+                                  {"commits", 0, {"zombie-commit", "unseen"}}};
   const std::string html = overview_html(overview);
-  CHECK_THAT(html, Catch::Contains("Rules that held: 1") && Catch::Contains("Rules that were never exercised: 1"));
+  CHECK_THAT(html, Catch::Contains("Rules that held: 1") &&
+                       Catch::Contains("Rules that were never exercised: 1"));
   CHECK(html.find(">lost-write<") < html.find("Rules that held"));
   CHECK(html.find(">unseen<") < html.find("never exercised"));
   CHECK(html.find(">zombie-commit<") > html.find("never exercised"));
@@ -42,11 +48,13 @@ TEST_CASE("index: a report with a symptom of a known cause is a link in the entr
   const std::vector<IndexEntry> entries{{"earlier", {.anomaly = "lost-write"}},
                                         {"first", {.anomaly = "replicas-differ"}},
                                         {"other", {.anomaly = "two-votes-in-term"}}};
-  const std::vector<Overview> hunt{{.causes = {{"first", {"replicas-differ", "lost-write"}, {{"replicas-differ", 3}}}}}};
+  const std::vector<Overview> hunt{
+      {.causes = {{"first", {"replicas-differ", "lost-write"}, {{"replicas-differ", 3}}}}}};
   const std::string html = index_html("hunt", entries, hunt);
   CHECK_THAT(html, Catch::Contains(R"(See also <a href="earlier/report.html">)"));
   CHECK_THAT(html, !Catch::Contains(R"(<h2><a href="earlier/)"));
-  CHECK_THAT(html, Catch::Contains(R"(<h2><a href="first/)") && Catch::Contains(R"(<h2><a href="other/)"));
+  CHECK_THAT(
+      html, Catch::Contains(R"(<h2><a href="first/)") && Catch::Contains(R"(<h2><a href="other/)"));
 }
 
 }  // namespace

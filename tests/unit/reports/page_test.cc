@@ -13,9 +13,12 @@
 namespace faultline::reports {
 namespace {
 
-bool contains(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
+bool contains(const std::string& text, std::string_view part) {
+  return text.find(part) != std::string::npos;
+}
 
-// A client writes two lines, in pieces that end elsewhere, and a third one after the network is cut.
+// A client writes two lines, in pieces that end elsewhere, and a third one after the network is
+// cut.
 void run_lines(sim::World& world) {
   const sim::NodeId server = world.add_node("server", {"server"}, [](Env& env) {
     const auto listener = env.network.listen({"0.0.0.0", 7}).value();
@@ -79,7 +82,8 @@ TEST_CASE("plots: a write with acks=1 counts as acknowledged, and one with acks=
 
 TEST_CASE("page: it gives its summary back, and no text of it becomes markup") {
   const std::string hostile = "</script><img src=x> {{name}} <!-- \xff\x01";
-  Summary summary{.name = hostile, .headline = hostile, .scenario = hostile, .seed = UINT64_MAX - 1};
+  Summary summary{
+      .name = hostile, .headline = hostile, .scenario = hostile, .seed = UINT64_MAX - 1};
   summary.explanation.chain = {{Cause::Kind::violation, 5ms, hostile, "", hostile}};
   summary.explanation.curve = {{1s, {3, 4}, {1, 4}}};
   summary.explanation.decided = Decision{1s, 2s};
@@ -97,9 +101,14 @@ TEST_CASE("page: of too many messages it holds those around the chain") {
   Diagram diagram{.end = Time(10s)};
   for (int i = 0; i < 10'000; ++i)
     diagram.messages.push_back(
-        {"a", "b", Time(1ms * i), {}, {.gist = "number " + std::to_string(i), .text = std::string(1000, 'x')}});
+        {"a",
+         "b",
+         Time(1ms * i),
+         {},
+         {.gist = "number " + std::to_string(i), .text = std::string(1000, 'x')}});
   Summary summary;
-  summary.explanation.chain = {{Cause::Kind::fault, 2s, "", "", "one"}, {Cause::Kind::violation, 9s, "", "", "two"}};
+  summary.explanation.chain = {{Cause::Kind::fault, 2s, "", "", "one"},
+                               {Cause::Kind::violation, 9s, "", "", "two"}};
   const std::string page = page_html(summary, diagram);
   CHECK(page.size() < 3'000'000);
   CHECK(contains(page, "number 1900"));
@@ -107,10 +116,12 @@ TEST_CASE("page: of too many messages it holds those around the chain") {
   CHECK(!contains(page, "number 5000"));
 }
 
-TEST_CASE("snapshots: a truncation has a snapshot of its own, also if the log has grown again by the next instant") {
+TEST_CASE(
+    "snapshots: a truncation has a snapshot of its own, also if the log has grown again by the "
+    "next instant") {
   const LogTimeline log{.states = {{.at = Time(1s), .node = "a", .end = 9},
-                                {.at = Time(2s), .node = "a", .end = 5},
-                                {.at = Time(3s), .node = "a", .end = 12}}};
+                                   {.at = Time(2s), .node = "a", .end = 5},
+                                   {.at = Time(3s), .node = "a", .end = 12}}};
   const std::vector<Snapshot> snapshots = snapshots_of(log, std::vector{Time(1s)});
   REQUIRE(snapshots.size() == 3);
   CHECK(snapshots[1].replicas.at(0).lost_from == 5);
@@ -119,12 +130,18 @@ TEST_CASE("snapshots: a truncation has a snapshot of its own, also if the log ha
   CHECK(snapshots[2].replicas.at(0).state.end == 12);
 }
 
-TEST_CASE("plots: a partition is unavailable from a failed write to its next acknowledgement, whatever others do") {
-  const auto write = [](Duration at, const char* partition, checkers::Outcome outcome = checkers::Outcome::ok) {
+TEST_CASE(
+    "plots: a partition is unavailable from a failed write to its next acknowledgement, whatever "
+    "others do") {
+  const auto write = [](Duration at, const char* partition,
+                        checkers::Outcome outcome = checkers::Outcome::ok) {
     return Operation{"writer", Time(at), Time(at + 10ms), "", outcome, {partition}, true};
   };
   Diagram diagram;
-  set_operations(diagram, {write(0s, "a"), write(5s, "a", checkers::Outcome::fail), write(6s, "b"), write(7s, "a")}, {});
+  set_operations(
+      diagram,
+      {write(0s, "a"), write(5s, "a", checkers::Outcome::fail), write(6s, "b"), write(7s, "a")},
+      {});
   const std::vector<Plot> plots = client_plots(diagram);
   double longest_ms = 0;
   for (const Plot::Row& row : plots.at(2).rows) longest_ms = std::max(longest_ms, row.values[0]);
@@ -132,9 +149,11 @@ TEST_CASE("plots: a partition is unavailable from a failed write to its next ack
 }
 
 TEST_CASE("ci: an annotation is one line, whatever its texts hold") {
-  const std::vector<TestCase> cases{{.name = "fine"},
-                                    {"seed 2", "a,b.toml", TestCase::Status::failure, "", "5% lost", "x\n::stop"}};
-  CHECK(github_annotations("a:b", cases) == "::error file=a%2Cb.toml,title=a%3Ab%2C seed 2::5%25 lost%0Ax%0A::stop\n");
+  const std::vector<TestCase> cases{
+      {.name = "fine"},
+      {"seed 2", "a,b.toml", TestCase::Status::failure, "", "5% lost", "x\n::stop"}};
+  CHECK(github_annotations("a:b", cases) ==
+        "::error file=a%2Cb.toml,title=a%3Ab%2C seed 2::5%25 lost%0Ax%0A::stop\n");
 }
 
 }  // namespace

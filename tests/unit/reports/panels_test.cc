@@ -11,18 +11,23 @@
 namespace faultline::reports {
 namespace {
 
-TEST_CASE("group: a member owns a partition until its own next rebalance, whatever other members are given") {
+TEST_CASE(
+    "group: a member owns a partition until its own next rebalance, whatever other members are "
+    "given") {
   using checkers::OperationKind;
   checkers::HistoryRecorder recorder;
   const std::vector<checkers::LogRecord> one{{recorder.partition(std::string("t-0")), 7}};
-  const auto rebalance = [&](std::int32_t process, Duration at, const char* group, std::span<const checkers::LogRecord> given) {
-    const checkers::OperationId id = recorder.invoke_listing(OperationKind::rebalance, process, Time(at));
+  const auto rebalance = [&](std::int32_t process, Duration at, const char* group,
+                             std::span<const checkers::LogRecord> given) {
+    const checkers::OperationId id =
+        recorder.invoke_listing(OperationKind::rebalance, process, Time(at));
     recorder.set_group(id, group, process);
     recorder.complete_listing(id, Time(at), checkers::Outcome::ok, given);
   };
   rebalance(1, 1s, "g", one);
   rebalance(2, 2s, "g", one);
-  const checkers::OperationId commit = recorder.invoke_positioning(OperationKind::commit, 1, Time(3s), one);
+  const checkers::OperationId commit =
+      recorder.invoke_positioning(OperationKind::commit, 1, Time(3s), one);
   recorder.set_group(commit, "g", 1);
   recorder.complete(commit, Time(3s), checkers::Outcome::ok);
   rebalance(1, 4s, "g", {});
@@ -46,10 +51,22 @@ TransactionTimeline interleaved_transactions() {
   using Kind = LogBatch::Kind;
   return {.partition = "t-0",
           .batches = {{.appended = Time(1s), .first = 0, .last = 0},
-                      {.appended = Time(2s), .first = 1, .last = 1, .kind = Kind::transactional, .producer = 1},
-                      {.appended = Time(3s), .first = 2, .last = 2, .kind = Kind::transactional, .producer = 2},
+                      {.appended = Time(2s),
+                       .first = 1,
+                       .last = 1,
+                       .kind = Kind::transactional,
+                       .producer = 1},
+                      {.appended = Time(3s),
+                       .first = 2,
+                       .last = 2,
+                       .kind = Kind::transactional,
+                       .producer = 2},
                       {Time(4s), Time(5s), 3, 3, Kind::commit_marker, 1},
-                      {.appended = Time(6s), .first = 3, .last = 3, .kind = Kind::abort_marker, .producer = 1}},
+                      {.appended = Time(6s),
+                       .first = 3,
+                       .last = 3,
+                       .kind = Kind::abort_marker,
+                       .producer = 1}},
           .leader = {{Time(1s), 0, 0, 1}, {Time(7s), 2, 4, 4}}};
 }
 
@@ -66,7 +83,8 @@ TEST_CASE("transactions: only a finding about a transaction gets their timeline"
   const checkers::OperationId id = recorder.invoke_txn(1, Time(1s), std::span(&record, 1));
   recorder.complete_txn(id, Time(7s), checkers::Outcome::ok, std::vector<std::int64_t>{1}, {});
   const auto timeline_of = [&](std::string_view rule, std::optional<std::int64_t> offset) {
-    const checkers::Finding finding{.anomaly = std::string(rule), .subject = "t-0", .record = offset};
+    const checkers::Finding finding{
+        .anomaly = std::string(rule), .subject = "t-0", .record = offset};
     return transaction_timeline(interleaved_transactions(), recorder.history(), finding, Time(8s));
   };
   CHECK(timeline_of(checkers::anomaly::lost_write, 0).batches.empty());
@@ -90,7 +108,9 @@ TEST_CASE("cycle: of a long transaction the operations that its edges touch are 
 }
 
 TEST_CASE("cycle: one node stands for the middle of a long cycle") {
-  const auto node_at = [](std::size_t index) { return checkers::CycleNode{.name = std::to_string(index)}; };
+  const auto node_at = [](std::size_t index) {
+    return checkers::CycleNode{.name = std::to_string(index)};
+  };
   CHECK(checkers::list_cycle(13, node_at).at(9).name == "9");
   const std::vector<checkers::CycleNode> nodes = checkers::list_cycle(1000, node_at);
   REQUIRE(nodes.size() == 13);
@@ -102,7 +122,11 @@ TEST_CASE("page: of a long run it holds the messages around a fault that is no s
   Diagram diagram{.end = Time(10s), .faults = {{"kill", "a", Time(3s), Time(4s)}}};
   for (int i = 0; i < 10'000; ++i)
     diagram.messages.push_back(
-        {"a", "b", Time(1ms * i), {}, {.gist = "at " + std::to_string(i), .text = std::string(1000, 'x')}});
+        {"a",
+         "b",
+         Time(1ms * i),
+         {},
+         {.gist = "at " + std::to_string(i), .text = std::string(1000, 'x')}});
   const std::string page = page_html({}, diagram);
   CHECK(page.find("at 3100") != std::string::npos);
   CHECK(page.find("at 9900") != std::string::npos);
@@ -113,12 +137,14 @@ TEST_CASE("plots: an outage of a second shows in a run of ten minutes if it foll
   Diagram diagram;
   std::vector<Operation> writes;
   for (Duration at{}; at < 600s; at += 100ms) {
-    if (at < 301s || at > 302s) writes.push_back({.lane = "writer", .begin = Time(at), .end = Time(at), .writes = true});
+    if (at < 301s || at > 302s)
+      writes.push_back({.lane = "writer", .begin = Time(at), .end = Time(at), .writes = true});
   }
   set_operations(diagram, std::move(writes), {});
   const auto shows_outage = [&](const std::vector<Time>& detailed) {
     const std::vector<Plot> plots = client_plots(diagram, detailed);
-    return std::ranges::any_of(plots.at(0).rows, [](const Plot::Row& row) { return row.values[0] == 0; });
+    return std::ranges::any_of(plots.at(0).rows,
+                               [](const Plot::Row& row) { return row.values[0] == 0; });
   };
   CHECK(!shows_outage({}));
   CHECK(shows_outage({Time(301s)}));

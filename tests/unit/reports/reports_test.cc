@@ -49,9 +49,12 @@ TEST_CASE("reports: the text says each finding with its witness, and what was te
   const LogHistory history = lost_write();
   const checkers::Verdict verdict = check_run_log(history);
   CHECK(findings_text(verdict, &history) ==
-        "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at 0.002000 s, was\n"
-        "    never returned by any read, although op 2 (reader) read on to offset 1 of that partition\n"
-        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"
+        "  lost-write: value writer#0 of t-0, acknowledged at offset 0 by op 0 (writer) at "
+        "0.002000 s, was\n"
+        "    never returned by any read, although op 2 (reader) read on to offset 1 of that "
+        "partition\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's "
+        "workload\n"
         "        kafka; Kafka documentation, acks)\n"
         "      op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
         "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n");
@@ -63,7 +66,9 @@ TEST_CASE("reports: the text says each finding with its witness, and what was te
         "  end not read  t-0\n");
 }
 
-TEST_CASE("reports: one finding of each rule is shown, with how many more there are; allowed ones are marked") {
+TEST_CASE(
+    "reports: one finding of each rule is shown, with how many more there are; allowed ones are "
+    "marked") {
   checkers::Verdict verdict;
   verdict.counts = {{"lost-write", true, 5}, {"duplicate", false, 1}};
   verdict.findings = {{"lost-write", true, "t-0", {}, "gone"},
@@ -71,11 +76,13 @@ TEST_CASE("reports: one finding of each rule is shown, with how many more there 
                       {"duplicate", false, "t-0", {}, "twice"}};
   CHECK(findings_text(verdict, nullptr) ==
         "  lost-write: gone\n"
-        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's workload\n"
+        "      rule: an acknowledged record stays in the log until retention deletes it (Jepsen's "
+        "workload\n"
         "        kafka; Kafka documentation, acks)\n"
         "      and 4 more like it\n"
         "  duplicate (allowed): twice\n"
-        "      rule: a record that was sent once is in the log once (Jepsen's workload kafka; KIP-98)\n");
+        "      rule: a record that was sent once is in the log once (Jepsen's workload kafka; "
+        "KIP-98)\n");
 }
 
 TEST_CASE("reports: the JSON parses and holds what the text says") {
@@ -86,10 +93,13 @@ TEST_CASE("reports: the JSON parses and holds what the text says") {
   CHECK(json["anomalies"][0]["count"] == 1);
   CHECK(json["tested"]["acknowledged"] == 2);
   const auto bare = verdict_json(check_run_log(history), nullptr);
-  CHECK(bare["findings"][0]["operations"] == nlohmann::ordered_json::array({{{"op", 0}}, {{"op", 2}}}));
+  CHECK(bare["findings"][0]["operations"] ==
+        nlohmann::ordered_json::array({{{"op", 0}}, {{"op", 2}}}));
 }
 
-TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the things that its sentence speaks of") {
+TEST_CASE(
+    "reports: a finding as JSON has its rule, what it is about, and the things that its sentence "
+    "speaks of") {
   LogHistory history = lost_write();
   history.topic_partitions = {{PartitionIndex(0), {"t", 0}}};
   const auto lost = finding_json(check_run_log(history).findings.at(0), &history);
@@ -106,26 +116,32 @@ TEST_CASE("reports: a finding as JSON has its rule, what it is about, and the th
   CHECK(lost["nodes"].empty());
   CHECK(lost["operations"][1]["op"] == 2);
   CHECK(lost["operations"][1]["client"] == "reader");
-  CHECK(lost["operations"][1]["text"] == "op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s");
+  CHECK(lost["operations"][1]["text"] ==
+        "op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s");
   CHECK_FALSE(lost.contains("seen_ns"));
 
   history.names.nodes = {{2, "broker-2"}};
-  const checkers::Finding inside{.anomaly = "watermark-went-back",
-                                 .subject = TopicPartition{"t", 0},
-                                 .sentence = checkers::say("the high watermark of {} went from {} to {}", checkers::part::Node{2},
-                                                           checkers::part::Offset{5}, checkers::part::Offset{3}),
-                                 .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
+  const checkers::Finding inside{
+      .anomaly = "watermark-went-back",
+      .subject = TopicPartition{"t", 0},
+      .sentence =
+          checkers::say("the high watermark of {} went from {} to {}", checkers::part::Node{2},
+                        checkers::part::Offset{5}, checkers::part::Offset{3}),
+      .seen = checkers::Sighting{Time(2ms), Time(9ms)}};
   const auto seen = finding_json(inside, &history);
   CHECK(seen["text"] == "at 0.009000 s, the high watermark of broker-2 went from 5 to 3");
   CHECK(seen["seen_ns"] == 9'000'000);
   CHECK(seen["nodes"] == nlohmann::ordered_json::array({"broker-2"}));
   CHECK(seen["offsets"] == nlohmann::ordered_json::array({5, 3}));
 
-  const checkers::Finding epochs{.anomaly = "epoch-went-back", .sentence = checkers::say("the epoch went from {} to {}", 7, 6)};
+  const checkers::Finding epochs{.anomaly = "epoch-went-back",
+                                 .sentence = checkers::say("the epoch went from {} to {}", 7, 6)};
   CHECK(finding_json(epochs, &history)["numbers"] == nlohmann::ordered_json::array({7, 6}));
 }
 
-TEST_CASE("reports: the timeline marks the witness and shows the faults and operations around it, and only these") {
+TEST_CASE(
+    "reports: the timeline marks the witness and shows the faults and operations around it, and "
+    "only these") {
   const LogHistory history = lost_write();
   const checkers::Verdict verdict = check_run_log(history);
   CHECK(timeline_text(history, verdict.findings[0]) ==
@@ -140,13 +156,20 @@ TEST_CASE("reports: the timeline marks the witness and shows the faults and oper
         "           ...  1 more faults in between\n");
 }
 
-TEST_CASE("reports: the timeline of what no operation shows has what the system did until it was seen") {
+TEST_CASE(
+    "reports: the timeline of what no operation shows has what the system did until it was seen") {
   const LogHistory history = lost_write();
   using Role = checkers::RunEvent::Role;
   const std::vector<checkers::RunEvent> events{
       {.node = "broker-1", .text = "starts", .at = Time(1ms)},
-      {.node = "broker-1", .text = "partition.leads partition=t-0", .subjects = {"t-0"}, .at = Time(3ms)},
-      {.node = "broker-1", .text = "partition.leads partition=u-0", .subjects = {"u-0"}, .at = Time(4ms)},
+      {.node = "broker-1",
+       .text = "partition.leads partition=t-0",
+       .subjects = {"t-0"},
+       .at = Time(3ms)},
+      {.node = "broker-1",
+       .text = "partition.leads partition=u-0",
+       .subjects = {"u-0"},
+       .at = Time(4ms)},
       {.node = "node 0", .text = "crash", .role = Role::fault, .at = Time(5ms)},
       {.text = "the workload is over", .role = Role::phase, .at = Time(6ms)},
       {.node = "broker-2", .text = "fails", .at = Time(7ms)},
@@ -180,9 +203,9 @@ TEST_CASE("reports: the picture has a lane per client and per fault's target, an
   const std::string dot = spacetime_dot(history, check_run_log(history).findings[0]);
   CHECK(dot.starts_with("digraph spacetime {\n"));
   CHECK(dot.ends_with("}\n"));
-  for (const char* part :
-       {"label=\"writer\"", "label=\"reader\"", "label=\"node \\\"0\\\"\"", "\"op0\" [label=\"op 0: send t-0@0=writer#0:\\nok\"",
-        "\"fault0\" [label=\"crash\"", "label=\"0.005000 s\""}) {
+  for (const char* part : {"label=\"writer\"", "label=\"reader\"", "label=\"node \\\"0\\\"\"",
+                           "\"op0\" [label=\"op 0: send t-0@0=writer#0:\\nok\"",
+                           "\"fault0\" [label=\"crash\"", "label=\"0.005000 s\""}) {
     INFO(part);
     CHECK(dot.find(part) != std::string::npos);
   }

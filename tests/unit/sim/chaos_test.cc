@@ -126,8 +126,10 @@ std::uint64_t run(std::uint64_t seed, Counts& counts) {
   options.link.small_window = {1, 5};
   options.link.bytes_per_second = seed % 3 == 0 ? 1'000'000 : 0;
   options.disk.capacity_bytes = seed % 4 == 0 ? 10'000 : 0;
-  options.disk.stall = options.disk.read_error = options.disk.write_error = options.disk.sync_error = {1, 100};
-  options.disk.lying_sync = options.disk.lost_write = options.disk.misdirected_write = options.disk.latent_error = {1, 100};
+  options.disk.stall = options.disk.read_error = options.disk.write_error =
+      options.disk.sync_error = {1, 100};
+  options.disk.lying_sync = options.disk.lost_write = options.disk.misdirected_write =
+      options.disk.latent_error = {1, 100};
   options.disk.metadata_error = {1, 2000};
   options.buggify.site_enabled = {1, 2};
   sim::World world(options);
@@ -154,7 +156,9 @@ std::uint64_t run(std::uint64_t seed, Counts& counts) {
 
 }  // namespace
 
-TEST_CASE("chaos: with every fault there is, a seed is still one run, bytes arrive in order, and no connection is left over") {
+TEST_CASE(
+    "chaos: with every fault there is, a seed is still one run, bytes arrive in order, and no "
+    "connection is left over") {
   Counts counts{};
   for (std::uint64_t seed = 1; seed <= 24; ++seed) {
     const std::uint64_t hash = run(seed, counts);

@@ -37,7 +37,9 @@ void storing_server(Env& env) {
         const Slice record = Slice::copy_of(Bytes(buffer));
         const std::uint64_t at = end;
         end += record.size();
-        if (!file.write_at(at, std::span<const Slice>(&record, 1), no_deadline) || !file.sync(no_deadline)) return;
+        if (!file.write_at(at, std::span<const Slice>(&record, 1), no_deadline) ||
+            !file.sync(no_deadline))
+          return;
         if (!write_all(*stream, Bytes(buffer), env.clock.now() + 60s)) return;
       }
     });
@@ -77,7 +79,8 @@ struct Setup {
 };
 
 Run run(const Setup& setup) {
-  sim::Options options{.seed = setup.seed, .random_schedule = setup.random_schedule, .trace_keep = setup.keep};
+  sim::Options options{
+      .seed = setup.seed, .random_schedule = setup.random_schedule, .trace_keep = setup.keep};
   if (setup.faults) {
     options.link.short_read = {1, 4};
     options.link.short_write = {1, 8};
@@ -91,7 +94,8 @@ Run run(const Setup& setup) {
   const sim::NodeId server = world.add_node("server", {"server"}, storing_server);
   for (Client& client : result.clients) {
     world.add_node(client.name, {client.name}, [&](Env& env) {
-      if (setup.extra_sample && client.name == "c2" && env.clock.now() > Time{} + 1s) (void)sleep_until(env.clock.now() + 1ns);
+      if (setup.extra_sample && client.name == "c2" && env.clock.now() > Time{} + 1s)
+        (void)sleep_until(env.clock.now() + 1ns);
       asking_client(env, client);
     });
   }
@@ -126,7 +130,8 @@ TEST_CASE("determinism: a seed run twice is the same run, another seed is anothe
 }
 
 TEST_CASE("determinism: the hash of a fixed run is the same in every build") {
-  // If a change of the simulator moves it, that is a fact for the change log: all seeds mean other runs from then on.
+  // If a change of the simulator moves it, that is a fact for the change log: all seeds mean other
+  // runs from then on.
   const Run pinned = run({});
   REQUIRE(pinned.events == 6512);
   REQUIRE(pinned.hash == 0x322c2a06d467d129u);
@@ -144,11 +149,13 @@ TEST_CASE("determinism: the first diverging event of two runs is found and print
   REQUIRE(divergence.has_value());
   REQUIRE(divergence->first != divergence->second);
   REQUIRE(divergence->second.find("3.000000000 c2 fault kill") != std::string::npos);
-  REQUIRE(first.log.records()[divergence->index - 1].hash == second.log.records()[divergence->index - 1].hash);
+  REQUIRE(first.log.records()[divergence->index - 1].hash ==
+          second.log.records()[divergence->index - 1].hash);
 }
 
 TEST_CASE("determinism: taking a client away moves no sample of the others") {
-  // Without contention at the server: each client talks to it over links of its own, and the disk is instant.
+  // Without contention at the server: each client talks to it over links of its own, and the disk
+  // is instant.
   const auto lonely = [](std::vector<std::string> clients) {
     sim::Options options{.seed = 9};
     options.link.short_read = {1, 4};
@@ -164,12 +171,14 @@ TEST_CASE("determinism: taking a client away moves no sample of the others") {
         if (!stream) return;
         group.spawn("echo", [stream = std::move(*stream)] {
           std::vector<std::uint8_t> buffer(64);
-          while (read_exactly(*stream, buffer, no_deadline) && write_all(*stream, Bytes(buffer), no_deadline)) {
+          while (read_exactly(*stream, buffer, no_deadline) &&
+                 write_all(*stream, Bytes(buffer), no_deadline)) {
           }
         });
       }
     });
-    for (Client& client : all) world.add_node(client.name, {client.name}, [&](Env& env) { asking_client(env, client); });
+    for (Client& client : all)
+      world.add_node(client.name, {client.name}, [&](Env& env) { asking_client(env, client); });
     world.run_for(20s);
     return all;
   };
@@ -203,7 +212,8 @@ TEST_CASE("determinism: switching one kind of fault on or off moves no sample of
   REQUIRE(responses(false, true) == plain);
 }
 
-TEST_CASE("determinism: a random schedule finds another order, and the same one for the same seed") {
+TEST_CASE(
+    "determinism: a random schedule finds another order, and the same one for the same seed") {
   const auto order = [](std::uint64_t seed, bool random) {
     sim::World world({.seed = seed, .random_schedule = random});
     std::vector<int> seen;

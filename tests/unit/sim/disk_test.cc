@@ -28,7 +28,8 @@ std::string content(Disk& disk, std::string_view path) {
 struct TwoLives {
   explicit TwoLives(sim::Options options) : world(options) {}
 
-  void run(std::function<void(Env&)> first, const std::function<void()>& between, std::function<void(Env&)> second) {
+  void run(std::function<void(Env&)> first, const std::function<void()>& between,
+           std::function<void(Env&)> second) {
     const sim::NodeId node = world.add_node("node", {"node"}, [&, life = 0](Env& env) mutable {
       if (++life == 1) {
         first(env);
@@ -63,7 +64,8 @@ TEST_CASE("disk: the kernel writes a file back by itself after 30 to 35 s, and n
             auto file = env.disk.open("a", OpenMode::create, no_deadline).value();
             REQUIRE(write(*file, 0, "never synced").has_value());
           },
-          [&] { lives.world.crash(lives.id); }, [&](Env& env) { survived += content(env.disk, "a") == "never synced" ? 1 : 0; });
+          [&] { lives.world.crash(lives.id); },
+          [&](Env& env) { survived += content(env.disk, "a") == "never synced" ? 1 : 0; });
     }
     return survived;
   };
@@ -100,7 +102,8 @@ TEST_CASE("disk: a process kill keeps the page cache") {
   REQUIRE(found == "never synced");
 }
 
-TEST_CASE("disk: a replaced file is old or new after a power cut, whenever it comes, and both happen") {
+TEST_CASE(
+    "disk: a replaced file is old or new after a power cut, whenever it comes, and both happen") {
   std::vector<std::string> seen;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     sim::World world({.seed = seed});
@@ -124,10 +127,14 @@ TEST_CASE("disk: a replaced file is old or new after a power cut, whenever it co
   }
   REQUIRE(std::count(seen.begin(), seen.end(), "old") > 10);
   REQUIRE(std::count(seen.begin(), seen.end(), "new") > 10);
-  REQUIRE(std::count(seen.begin(), seen.end(), "old") + std::count(seen.begin(), seen.end(), "new") == 200);
+  REQUIRE(std::count(seen.begin(), seen.end(), "old") +
+              std::count(seen.begin(), seen.end(), "new") ==
+          200);
 }
 
-TEST_CASE("disk: after a failed sync the next one succeeds, reads are new, and the power cut brings the old data back") {
+TEST_CASE(
+    "disk: after a failed sync the next one succeeds, reads are new, and the power cut brings the "
+    "old data back") {
   TwoLives lives({.seed = 1});
   std::string during;
   std::string found;
@@ -201,7 +208,8 @@ TEST_CASE("disk: a write that timed out may still land") {
     auto file = env.disk.open("a", OpenMode::create, no_deadline).value();
     world.stall_disk(node, 1s);
     const Slice text = Slice::copy_of("late");
-    const Result<> written = file->write_at(0, std::span<const Slice>(&text, 1), env.clock.now() + 100ms);
+    const Result<> written =
+        file->write_at(0, std::span<const Slice>(&text, 1), env.clock.now() + 100ms);
     REQUIRE(written.error() == Errc::timed_out);
     REQUIRE(written.error().injected);
     REQUIRE(file->size().value() == 0);
@@ -230,7 +238,8 @@ TEST_CASE("disk: a flipped bit is read, until it is written over") {
   REQUIRE(world.faults().count_of(sim::FaultKind::bit_rot) == 1);
 }
 
-TEST_CASE("disk: lost and misdirected writes and lying syncs show after the power cut, not before") {
+TEST_CASE(
+    "disk: lost and misdirected writes and lying syncs show after the power cut, not before") {
   for (const int which : {0, 1, 2}) {
     sim::Options options{.seed = 1};
     if (which == 0) options.disk.lost_write = {1, 1};
@@ -251,13 +260,15 @@ TEST_CASE("disk: lost and misdirected writes and lying syncs show after the powe
           REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
           disk = faulty;
           if (which == 2) disk.lying_sync = {1, 1};
-          while (lives.world.faults().events().empty()) {  // a write that is sent to its own page misses nothing
+          // a write that is sent to its own page misses nothing
+          while (lives.world.faults().events().empty()) {
             REQUIRE(write(*file, 4096, new_text).has_value());
             REQUIRE(file->sync(no_deadline).has_value());
           }
           before = content(env.disk, "a");
         },
-        [&] { lives.world.crash(lives.id); }, [&](Env& env) { after_crash = content(env.disk, "a"); });
+        [&] { lives.world.crash(lives.id); },
+        [&](Env& env) { after_crash = content(env.disk, "a"); });
     INFO(which);
     REQUIRE(before.substr(4096, 4096) == new_text);
     if (which != 2) REQUIRE(after_crash.substr(4096, 4096) == std::string(4096, 'o'));
@@ -265,7 +276,9 @@ TEST_CASE("disk: lost and misdirected writes and lying syncs show after the powe
   }
 }
 
-TEST_CASE("disk: a write that is under way when its process is killed lands wholly, in part, or not, before the next one runs") {
+TEST_CASE(
+    "disk: a write that is under way when its process is killed lands wholly, in part, or not, "
+    "before the next one runs") {
   int whole = 0;
   int part = 0;
   int none = 0;
@@ -300,7 +313,9 @@ TEST_CASE("disk: a write that is under way when its process is killed lands whol
   REQUIRE(none > 10);
 }
 
-TEST_CASE("disk: an unreadable sector shows when the page has left the cache, and ends when it is written over") {
+TEST_CASE(
+    "disk: an unreadable sector shows when the page has left the cache, and ends when it is "
+    "written over") {
   sim::Options options{.seed = 1};
   options.disk.latent_error = {1, 1};
   TwoLives lives(options);
@@ -342,7 +357,9 @@ TEST_CASE("disk: a failed change of names turns the disk read-only until the nex
   REQUIRE(after_boot == Errc::none);
 }
 
-TEST_CASE("disk: a failed sync of a directory turns the disk read-only, and new names are not durable, until power is lost") {
+TEST_CASE(
+    "disk: a failed sync of a directory turns the disk read-only, and new names are not durable, "
+    "until power is lost") {
   int kept = 0;
   int lost = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
@@ -351,9 +368,11 @@ TEST_CASE("disk: a failed sync of a directory turns the disk read-only, and new 
     bool new_is_there = false;
     lives.run(
         [&](Env& env) {
-          const std::unique_ptr<File> old_file = *env.disk.open("old", OpenMode::create, no_deadline);
+          const std::unique_ptr<File> old_file =
+              *env.disk.open("old", OpenMode::create, no_deadline);
           REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
-          const std::unique_ptr<File> new_file = *env.disk.open("new", OpenMode::create, no_deadline);
+          const std::unique_ptr<File> new_file =
+              *env.disk.open("new", OpenMode::create, no_deadline);
           REQUIRE(new_file->sync(no_deadline).has_value());
           lives.world.fail_next_sync_dir(lives.id, "");
           const Result<> failed = env.disk.sync_dir("", no_deadline);
@@ -380,7 +399,8 @@ TEST_CASE("disk: a failed sync of a directory turns the disk read-only, and new 
   REQUIRE(lost > 0);
 }
 
-TEST_CASE("disk: names are durable again after a disk with a failed directory sync was mounted again") {
+TEST_CASE(
+    "disk: names are durable again after a disk with a failed directory sync was mounted again") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     TwoLives lives({.seed = seed});
     bool there = false;
@@ -394,12 +414,14 @@ TEST_CASE("disk: names are durable again after a disk with a failed directory sy
           lives.world.set_read_only(lives.id, false);
           REQUIRE(env.disk.sync_dir("", no_deadline).has_value());
         },
-        [&] { lives.world.crash(lives.id); }, [&](Env& env) { there = env.disk.list("d", no_deadline).has_value(); });
+        [&] { lives.world.crash(lives.id); },
+        [&](Env& env) { there = env.disk.list("d", no_deadline).has_value(); });
     REQUIRE(there);
   }
 }
 
-TEST_CASE("disk: on a full disk the sync of new names may find no space, that of removed ones never") {
+TEST_CASE(
+    "disk: on a full disk the sync of new names may find no space, that of removed ones never") {
   int refused = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     sim::World world({.seed = seed});

@@ -33,15 +33,19 @@ void echo_server(Env& env) {
 
 std::string echo(Env& env, Stream& stream, const std::string& text, Duration timeout = 10s) {
   const Time deadline = env.clock.now() + timeout;
-  if (const Result<> sent = write_all(stream, as_bytes(text), deadline); !sent) return to_string(sent.error());
+  if (const Result<> sent = write_all(stream, as_bytes(text), deadline); !sent)
+    return to_string(sent.error());
   std::string response(text.size(), ' ');
-  const Result<> got = read_exactly(stream, {reinterpret_cast<std::uint8_t*>(response.data()), response.size()}, deadline);
+  const Result<> got = read_exactly(
+      stream, {reinterpret_cast<std::uint8_t*>(response.data()), response.size()}, deadline);
   return got ? response : to_string(got.error());
 }
 
 }  // namespace
 
-TEST_CASE("network: a hold keeps the chosen request or its response until its release, and no other connection") {
+TEST_CASE(
+    "network: a hold keeps the chosen request or its response until its release, and no other "
+    "connection") {
   sim::World world({.seed = 1});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   std::vector<std::string> responses;
@@ -58,11 +62,12 @@ TEST_CASE("network: a hold keeps the chosen request or its response until its re
     released_response = env.clock.now();
   });
   int chosen = 0;
-  const sim::Hold hold = world.hold_next({{client},
-                                          {server},
-                                          [](Bytes head) { return as_text(head).starts_with("held"); },
-                                          GENERATE(false, true),
-                                          [&](sim::NodeId) { ++chosen; }});
+  const sim::Hold hold =
+      world.hold_next({{client},
+                       {server},
+                       [](Bytes head) { return as_text(head).starts_with("held"); },
+                       GENERATE(false, true),
+                       [&](sim::NodeId) { ++chosen; }});
   world.schedule(at(5s), [&] { world.release(hold); });
   world.run_for(10s);
   CHECK(responses == std::vector<std::string>{"first", "held again", "held"});
@@ -89,7 +94,8 @@ TEST_CASE("network: a client talks to a server, in virtual time") {
   REQUIRE(world.open_connections() == 0);
 }
 
-TEST_CASE("network: a megabyte through short reads, short writes and a small window arrives whole") {
+TEST_CASE(
+    "network: a megabyte through short reads, short writes and a small window arrives whole") {
   sim::Options options{.seed = 2};
   options.link.short_read = {1, 3};
   options.link.short_write = {1, 3};
@@ -122,7 +128,8 @@ TEST_CASE("network: a megabyte through short reads, short writes and a small win
 
 TEST_CASE("network: a closed port, an unknown host and a silent one are three different errors") {
   sim::World world({.seed = 3});
-  const sim::NodeId server = world.add_node("server", {"server"}, [](Env&) { (void)sleep_until(no_deadline); });
+  const sim::NodeId server =
+      world.add_node("server", {"server"}, [](Env&) { (void)sleep_until(no_deadline); });
   std::vector<Errc> errors;
   world.add_node("client", {"client"}, [&](Env& env) {
     errors.push_back(env.network.connect({"server", port}, no_deadline).error().code);
@@ -133,10 +140,13 @@ TEST_CASE("network: a closed port, an unknown host and a silent one are three di
     errors.push_back(env.network.connect({"server", port}, env.clock.now() + 5s).error().code);
   });
   world.run_for(10s);
-  REQUIRE(errors == std::vector<Errc>{Errc::connection_refused, Errc::unreachable, Errc::timed_out});
+  REQUIRE(errors ==
+          std::vector<Errc>{Errc::connection_refused, Errc::unreachable, Errc::timed_out});
 }
 
-TEST_CASE("network: a partition stalls an established connection, and what was sent arrives after it heals") {
+TEST_CASE(
+    "network: a partition stalls an established connection, and what was sent arrives after it "
+    "heals") {
   sim::World world({.seed = 4});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   std::vector<std::string> responses;
@@ -157,7 +167,9 @@ TEST_CASE("network: a partition stalls an established connection, and what was s
   REQUIRE(world.faults().events().front().end == at(10s));
 }
 
-TEST_CASE("network: the peer of a machine that lost power hears nothing until it writes after the restart") {
+TEST_CASE(
+    "network: the peer of a machine that lost power hears nothing until it writes after the "
+    "restart") {
   sim::World world({.seed = 5});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   std::vector<std::string> responses;
@@ -173,7 +185,8 @@ TEST_CASE("network: the peer of a machine that lost power hears nothing until it
     world.restart(server, 2s);
   });
   world.run_for(100s);
-  REQUIRE(responses == std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
+  REQUIRE(responses ==
+          std::vector<std::string>{"one", "timed_out (injected)", "connection_reset (injected)"});
 }
 
 TEST_CASE("network: a connect while the machine loses power reaches the process that is back") {
@@ -183,7 +196,8 @@ TEST_CASE("network: a connect while the machine loses power reaches the process 
   const sim::NodeId client = world.add_node("client", {"client"}, [&](Env& env) {
     auto stream = env.network.connect({"server", port}, no_deadline).value();
     response = echo(env, *stream, "hello");
-    // A fiber that reads at the other end when its process is killed must not be woken by this later.
+    // A fiber that reads at the other end when its process is killed must not be woken by this
+    // later.
     static_cast<void>(sleep_until(at(5s)));
     stream->reset();
   });
@@ -267,7 +281,8 @@ TEST_CASE("network: a bridge reaches both sides that cannot reach each other") {
       TaskGroup group(env.tasks);
       group.spawn("server", [&env] { echo_server(env); });
       for (const std::string peer : {"left", "bridge", "right"}) {
-        if (peer != name && env.network.connect({peer, port}, env.clock.now() + 2s)) reached.push_back(name + " > " + peer);
+        if (peer != name && env.network.connect({peer, port}, env.clock.now() + 2s))
+          reached.push_back(name + " > " + peer);
       }
       (void)sleep_until(at(10s));
     }));
@@ -275,10 +290,12 @@ TEST_CASE("network: a bridge reaches both sides that cannot reach each other") {
   world.partition_but_for_bridge({nodes[0]}, {nodes[2]});
   world.run_for(20s);
   std::sort(reached.begin(), reached.end());
-  REQUIRE(reached == std::vector<std::string>{"bridge > left", "bridge > right", "left > bridge", "right > bridge"});
+  REQUIRE(reached == std::vector<std::string>{"bridge > left", "bridge > right", "left > bridge",
+                                              "right > bridge"});
 }
 
-TEST_CASE("network: a forgotten connection swallows what is sent, and the writer stops at the window") {
+TEST_CASE(
+    "network: a forgotten connection swallows what is sent, and the writer stops at the window") {
   sim::World world({.seed = 10});
   const sim::NodeId server = world.add_node("server", {"server"}, echo_server);
   Error error;
@@ -289,7 +306,8 @@ TEST_CASE("network: a forgotten connection swallows what is sent, and the writer
     const std::vector<std::uint8_t> data(1000);
     for (;;) {
       const Bytes piece(data);
-      const Result<std::size_t> count = stream->write_some(std::span<const Bytes>(&piece, 1), at(10s));
+      const Result<std::size_t> count =
+          stream->write_some(std::span<const Bytes>(&piece, 1), at(10s));
       if (!count) {
         error = count.error();
         break;
@@ -359,8 +377,8 @@ TEST_CASE("network: staged resets and refusals say that they were staged") {
       while (stream) {
         std::vector<std::uint8_t> buffer(10);
         Result<> done = write_all(**stream, as_bytes("x"), env.clock.now() + 1s);
-        const Result<std::size_t> got =
-            done ? (*stream)->read_some(buffer, env.clock.now() + 1s) : Result<std::size_t>(done.error());
+        const Result<std::size_t> got = done ? (*stream)->read_some(buffer, env.clock.now() + 1s)
+                                             : Result<std::size_t>(done.error());
         if (got && *got > 0) continue;
         ++failures;
         unexpected_errors += !got && !got.error().injected;

@@ -15,7 +15,8 @@
 
 using namespace faultline;
 
-TEST_CASE("node: a crash severs the Env first, so that destructors of fibers do nothing to the world") {
+TEST_CASE(
+    "node: a crash severs the Env first, so that destructors of fibers do nothing to the world") {
   sim::World world({.seed = 1});
   struct WritesWhenDestroyed {
     Env& env;
@@ -142,7 +143,9 @@ TEST_CASE("node: a location marked for buggify is active in some runs and then f
   REQUIRE(active_runs < 70);
 }
 
-TEST_CASE("node: a listener to a trace point is told of each of its events, and can look at the state at that moment") {
+TEST_CASE(
+    "node: a listener to a trace point is told of each of its events, and can look at the state at "
+    "that moment") {
   static constexpr TracePoint moved{"test.moved", TraceLevel::debug};
   static constexpr TracePoint other{"test.other", TraceLevel::debug};
   sim::World world({.seed = 1});

@@ -25,7 +25,17 @@ namespace {
 using Image = std::map<std::string, std::string>;
 
 struct Step {
-  enum class Kind { create, write, sync, failing_sync, truncate, rename, remove, create_directory, sync_dir };
+  enum class Kind {
+    create,
+    write,
+    sync,
+    failing_sync,
+    truncate,
+    rename,
+    remove,
+    create_directory,
+    sync_dir
+  };
   Kind kind;
   std::string path{};
   std::string text{};  // what is written, or the new name
@@ -49,7 +59,8 @@ class EveryChoice final : public sim::Choices {
   /// Returns: false if all scripts have been seen.
   bool advance() {
     next_ = 0;
-    while (!script_.empty() && script_.back().choice + 1 == script_.back().count) script_.pop_back();
+    while (!script_.empty() && script_.back().choice + 1 == script_.back().count)
+      script_.pop_back();
     if (script_.empty()) return false;
     ++script_.back().choice;
     return true;
@@ -68,22 +79,32 @@ void run_step(sim::World& world, sim::NodeId node, Env& env, const Step& step,
               std::map<std::string, std::unique_ptr<File>>& files) {
   const auto file = [&]() -> File& {
     std::unique_ptr<File>& open = files[step.path];
-    open = env.disk.open(step.path, step.kind == Kind::create ? OpenMode::create_new : OpenMode::write, no_deadline).value();
+    open = env.disk
+               .open(step.path, step.kind == Kind::create ? OpenMode::create_new : OpenMode::write,
+                     no_deadline)
+               .value();
     return *open;
   };
   const Slice text = Slice::copy_of(step.text);
   switch (step.kind) {
     case Kind::create: file(); break;
-    case Kind::write: REQUIRE(file().write_at(step.offset, std::span<const Slice>(&text, 1), no_deadline).has_value()); break;
+    case Kind::write:
+      REQUIRE(
+          file().write_at(step.offset, std::span<const Slice>(&text, 1), no_deadline).has_value());
+      break;
     case Kind::sync: REQUIRE(file().sync(no_deadline).has_value()); break;
     case Kind::failing_sync:
       world.fail_next_sync(node, step.path);
       REQUIRE(file().sync(no_deadline).has_error());
       break;
     case Kind::truncate: REQUIRE(file().truncate(step.offset, no_deadline).has_value()); break;
-    case Kind::rename: REQUIRE(env.disk.rename(step.path, step.text, no_deadline).has_value()); break;
+    case Kind::rename:
+      REQUIRE(env.disk.rename(step.path, step.text, no_deadline).has_value());
+      break;
     case Kind::remove: REQUIRE(env.disk.remove(step.path, no_deadline).has_value()); break;
-    case Kind::create_directory: REQUIRE(env.disk.create_directory(step.path, no_deadline).has_value()); break;
+    case Kind::create_directory:
+      REQUIRE(env.disk.create_directory(step.path, no_deadline).has_value());
+      break;
     case Kind::sync_dir: REQUIRE(env.disk.sync_dir(step.path, no_deadline).has_value()); break;
   }
 }
@@ -128,22 +149,26 @@ std::set<Image> simulated_images(const Steps& steps) {
 // --- the rules ---
 
 struct ModelFile {
-  std::vector<std::string> snapshots{""};  // after each change; those before `durable` are out of reach
+  // after each change; those before `durable` are out of reach
+  std::vector<std::string> snapshots{""};
   std::size_t durable = 0;
-  bool lost = false;  // a sync has failed and nothing was written since: only the length is still open
+  // a sync has failed and nothing was written since: only the length is still open
+  bool lost = false;
 
   std::set<std::string> legal() const;
 };
 
 struct ModelChange {
-  std::vector<std::pair<std::string, int>> edits;  // path and file, or -1 for none, or -2 for a directory
+  // path and file, or -1 for none, or -2 for a directory
+  std::vector<std::pair<std::string, int>> edits;
 };
 
 constexpr std::size_t page = 4096;
 constexpr std::size_t sector = 512;
 
 std::string page_of(const std::string& content, std::size_t index) {
-  std::string part = index * page < content.size() ? content.substr(index * page, page) : std::string();
+  std::string part =
+      index * page < content.size() ? content.substr(index * page, page) : std::string();
   part.resize(page, '\0');
   return part;
 }
@@ -156,7 +181,8 @@ std::set<std::string> legal_pages(const std::vector<std::string>& versions) {
       for (unsigned mask = 0; mask < 256; ++mask) {
         std::string torn = versions[older];
         for (std::size_t i = 0; i < page / sector; ++i) {
-          if ((mask >> i & 1) != 0) torn.replace(i * sector, sector, versions[newer], i * sector, sector);
+          if ((mask >> i & 1) != 0)
+            torn.replace(i * sector, sector, versions[newer], i * sector, sector);
         }
         pages.insert(torn);
       }
@@ -185,7 +211,8 @@ std::set<std::string> ModelFile::legal() const {
   }
   std::set<std::string> result;
   for (const std::string& content : contents) {
-    for (std::size_t length = least; length <= most; ++length) result.insert(content.substr(0, length));
+    for (std::size_t length = least; length <= most; ++length)
+      result.insert(content.substr(0, length));
   }
   return result;
 }
@@ -217,7 +244,8 @@ struct Model {
   }
   static bool related(const ModelChange& a, const ModelChange& b) {
     return std::any_of(a.edits.begin(), a.edits.end(), [&](const auto& mine) {
-      return std::any_of(b.edits.begin(), b.edits.end(), [&](const auto& theirs) { return mine.first == theirs.first; });
+      return std::any_of(b.edits.begin(), b.edits.end(),
+                         [&](const auto& theirs) { return mine.first == theirs.first; });
     });
   }
   void step(const Step& step);
@@ -226,7 +254,9 @@ struct Model {
 };
 
 void Model::step(const Step& step) {
-  const auto file = [&]() -> ModelFile& { return files[static_cast<std::size_t>(names.at(step.path))]; };
+  const auto file = [&]() -> ModelFile& {
+    return files[static_cast<std::size_t>(names.at(step.path))];
+  };
   switch (step.kind) {
     case Kind::create:
       files.emplace_back();
@@ -234,7 +264,8 @@ void Model::step(const Step& step) {
       break;
     case Kind::write: {
       std::string content = file().snapshots.back();
-      if (content.size() < step.offset + step.text.size()) content.resize(step.offset + step.text.size(), '\0');
+      if (content.size() < step.offset + step.text.size())
+        content.resize(step.offset + step.text.size(), '\0');
       content.replace(step.offset, step.text.size(), step.text);
       file().snapshots.push_back(content);
       break;
@@ -270,7 +301,8 @@ void Model::sync_dir(const std::string& directory) {
   for (bool grown = true; grown;) {
     grown = false;
     for (const std::size_t later : std::set<std::size_t>(wanted)) {
-      for (std::size_t i = 0; i < later; ++i) grown = (related(pending[i], pending[later]) && wanted.insert(i).second) || grown;
+      for (std::size_t i = 0; i < later; ++i)
+        grown = (related(pending[i], pending[later]) && wanted.insert(i).second) || grown;
     }
   }
   std::vector<ModelChange> left;
@@ -290,7 +322,8 @@ std::set<Image> Model::legal() const {
     bool closed = true;
     for (std::size_t later = 0; later < pending.size(); ++later) {
       for (std::size_t earlier = 0; earlier < later; ++earlier) {
-        const bool breaks = (mask >> later & 1) != 0 && (mask >> earlier & 1) == 0 && related(pending[earlier], pending[later]);
+        const bool breaks = (mask >> later & 1) != 0 && (mask >> earlier & 1) == 0 &&
+                            related(pending[earlier], pending[later]);
         closed = closed && !breaks;
       }
     }
@@ -305,8 +338,9 @@ std::set<Image> Model::legal() const {
       if (!parent.empty() && !tree.contains(parent)) continue;  // nothing leads there
       std::set<Image> more;
       for (const Image& image : partial) {
-        for (const std::string& content :
-             file == -2 ? std::set<std::string>{""} : files[static_cast<std::size_t>(file)].legal()) {
+        for (const std::string& content : file == -2
+                                              ? std::set<std::string>{""}
+                                              : files[static_cast<std::size_t>(file)].legal()) {
           Image larger = image;
           larger[file == -2 ? path + "/" : path] = content;
           more.insert(std::move(larger));
@@ -326,7 +360,8 @@ std::set<Image> legal_images(const Steps& steps) {
 }
 
 Steps durable_file(const std::string& path, const std::string& content) {
-  return {{Kind::create, path}, {Kind::write, path, content}, {Kind::sync, path}, {Kind::sync_dir, ""}};
+  return {
+      {Kind::create, path}, {Kind::write, path, content}, {Kind::sync, path}, {Kind::sync_dir, ""}};
 }
 
 void compare(const char* what, Steps steps, const Steps& more, std::size_t expected_images) {
@@ -335,8 +370,10 @@ void compare(const char* what, Steps steps, const Steps& more, std::size_t expec
   const std::set<Image> simulated = simulated_images(steps);
   const std::set<Image> legal = legal_images(steps);
   CHECK(simulated.size() == expected_images);
-  CHECK(std::includes(legal.begin(), legal.end(), simulated.begin(), simulated.end()));  // nothing that must not be
-  CHECK(std::includes(simulated.begin(), simulated.end(), legal.begin(), legal.end()));  // all that may be
+  // nothing that must not be
+  CHECK(std::includes(legal.begin(), legal.end(), simulated.begin(), simulated.end()));
+  // all that may be
+  CHECK(std::includes(simulated.begin(), simulated.end(), legal.begin(), legal.end()));
 }
 
 }  // namespace
@@ -346,43 +383,57 @@ TEST_CASE("power loss: the simulator leaves exactly the images that the rules al
   compare("an overwrite that grows", durable_file("a", "AB"), {{Kind::write, "a", "XY", 1}}, 4);
   compare("any intermediate version", durable_file("a", "AB"),
           {{Kind::write, "a", "C"}, {Kind::write, "a", "D"}, {Kind::write, "a", "E", 1}}, 4);
-  compare("synced data, unsynced name", {}, {{Kind::create, "a"}, {Kind::write, "a", "AB"}, {Kind::sync, "a"}}, 2);
+  compare("synced data, unsynced name", {},
+          {{Kind::create, "a"}, {Kind::write, "a", "AB"}, {Kind::sync, "a"}}, 2);
   compare("a sync covers what came before it", durable_file("a", "AB"),
           {{Kind::write, "a", "C"}, {Kind::sync, "a"}, {Kind::write, "a", "D"}}, 2);
-  compare("a truncation may be undone", durable_file("a", "ABCD"), {{Kind::truncate, "a", "", 1}, {Kind::write, "a", "Z", 1}},
-          10);
+  compare("a truncation may be undone", durable_file("a", "ABCD"),
+          {{Kind::truncate, "a", "", 1}, {Kind::write, "a", "Z", 1}}, 10);
   compare("a truncation to nothing", durable_file("a", "ABC"), {{Kind::truncate, "a", "", 0}}, 7);
   compare("a gap reads as zeros", durable_file("a", "A"), {{Kind::write, "a", "B", 3}}, 5);
-  compare("a failed sync is worth nothing", durable_file("a", "old"), {{Kind::write, "a", "new"}, {Kind::failing_sync, "a"}}, 1);
+  compare("a failed sync is worth nothing", durable_file("a", "old"),
+          {{Kind::write, "a", "new"}, {Kind::failing_sync, "a"}}, 1);
   compare("nor is a second one that succeeds", durable_file("a", "old"),
           {{Kind::write, "a", "new"}, {Kind::failing_sync, "a"}, {Kind::sync, "a"}}, 1);
 }
 
-TEST_CASE("power loss: the simulator leaves exactly the images that the rules allow, sectors and pages") {
+TEST_CASE(
+    "power loss: the simulator leaves exactly the images that the rules allow, sectors and pages") {
   const std::string old_kilobyte(1024, 'o');
-  compare("one write tears at a sector", durable_file("a", old_kilobyte), {{Kind::write, "a", std::string(1024, 'n')}}, 4);
-  compare("two writes, two versions at most in one page", durable_file("a", old_kilobyte + std::string(512, 'o')),
-          {{Kind::write, "a", std::string(1536, 'n')}, {Kind::write, "a", std::string(1536, 'm')}}, 21);
-  compare("pages are independent", durable_file("a", std::string(8192, 'o')), {{Kind::write, "a", std::string(200, 'n'), 4000}},
-          4);
-  compare("a page that is cut off comes back with the length", durable_file("a", std::string(4098, 'o')),
-          {{Kind::truncate, "a", "", 4095}}, 11);
+  compare("one write tears at a sector", durable_file("a", old_kilobyte),
+          {{Kind::write, "a", std::string(1024, 'n')}}, 4);
+  compare("two writes, two versions at most in one page",
+          durable_file("a", old_kilobyte + std::string(512, 'o')),
+          {{Kind::write, "a", std::string(1536, 'n')}, {Kind::write, "a", std::string(1536, 'm')}},
+          21);
+  compare("pages are independent", durable_file("a", std::string(8192, 'o')),
+          {{Kind::write, "a", std::string(200, 'n'), 4000}}, 4);
+  compare("a page that is cut off comes back with the length",
+          durable_file("a", std::string(4098, 'o')), {{Kind::truncate, "a", "", 4095}}, 11);
 }
 
 TEST_CASE("power loss: the simulator leaves exactly the images that the rules allow, names") {
-  compare("a rename is atomic", durable_file("a", "old"),
-          {{Kind::create, "t"}, {Kind::write, "t", "n"}, {Kind::sync, "t"}, {Kind::rename, "t", "a"}}, 3);
+  compare(
+      "a rename is atomic", durable_file("a", "old"),
+      {{Kind::create, "t"}, {Kind::write, "t", "n"}, {Kind::sync, "t"}, {Kind::rename, "t", "a"}},
+      3);
   compare("a rename of an unsynced file exposes empty data", durable_file("a", "old"),
           {{Kind::create, "t"}, {Kind::write, "t", "n"}, {Kind::rename, "t", "a"}}, 7);
   compare("a removal may be undone", durable_file("a", "A"), {{Kind::remove, "a"}}, 2);
-  compare("removed and made again", durable_file("a", "A"), {{Kind::remove, "a"}, {Kind::create, "a"}}, 3);
-  compare("independent names", {}, {{Kind::create, "a"}, {Kind::create, "b"}, {Kind::create, "c"}}, 8);
-  compare("a chain of renames", durable_file("a", "A"), {{Kind::rename, "a", "b"}, {Kind::rename, "b", "c"}, {Kind::create, "a"}},
-          5);
+  compare("removed and made again", durable_file("a", "A"),
+          {{Kind::remove, "a"}, {Kind::create, "a"}}, 3);
+  compare("independent names", {}, {{Kind::create, "a"}, {Kind::create, "b"}, {Kind::create, "c"}},
+          8);
+  compare("a chain of renames", durable_file("a", "A"),
+          {{Kind::rename, "a", "b"}, {Kind::rename, "b", "c"}, {Kind::create, "a"}}, 5);
   compare("a synced directory without a durable name", {},
           {{Kind::create_directory, "d"}, {Kind::create, "d/f"}, {Kind::sync_dir, "d"}}, 2);
   compare("an unsynced directory with a durable name", {},
-          {{Kind::create_directory, "d"}, {Kind::sync_dir, ""}, {Kind::create, "d/f"}, {Kind::create, "d/g"}}, 4);
+          {{Kind::create_directory, "d"},
+           {Kind::sync_dir, ""},
+           {Kind::create, "d/f"},
+           {Kind::create, "d/g"}},
+          4);
   compare("across directories, the sync of one makes the move durable in both",
           {{Kind::create_directory, "d"}, {Kind::create, "a"}, {Kind::sync_dir, ""}},
           {{Kind::rename, "a", "d/a"}, {Kind::sync_dir, "d"}}, 1);

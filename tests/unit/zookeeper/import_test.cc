@@ -25,7 +25,8 @@ Importer after_snapshot() {
 }
 
 Rig after_both_logs(Importer importer) {
-  for (const char* name : {"log.1", "log.e"}) REQUIRE(importer.replay_log(apache_file(name)).has_value());
+  for (const char* name : {"log.1", "log.e"})
+    REQUIRE(importer.replay_log(apache_file(name)).has_value());
   return {.state = std::move(importer).finish("secret").value()};
 }
 

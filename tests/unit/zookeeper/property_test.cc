@@ -22,7 +22,8 @@ struct Model {
     std::string data{};
     int children_created = 0;
   };
-  std::map<std::string, Node> nodes{{"/", {.stat = {.cversion = -1, .num_children = 1}}}};  // the child is /zookeeper
+  // the child is /zookeeper
+  std::map<std::string, Node> nodes{{"/", {.stat = {.cversion = -1, .num_children = 1}}}};
 
   Node& parent(const std::string& path) { return nodes.at(std::string(parent_of(path))); }
 
@@ -36,12 +37,17 @@ struct Model {
   ErrorCode add(const Operation& operation, SessionId session, Zxid zxid, std::int64_t time_ms) {
     std::string path = operation.path;
     if (!nodes.contains(std::string(parent_of(path)))) return ErrorCode::no_node;
-    if (is_sequential(operation.mode)) path += std::to_string(10'000'000'000 + parent(path).children_created).substr(1);
+    if (is_sequential(operation.mode))
+      path += std::to_string(10'000'000'000 + parent(path).children_created).substr(1);
     if (nodes.contains(path)) return ErrorCode::node_exists;
     if (parent(path).stat.ephemeral_owner != 0) return ErrorCode::no_children_for_ephemerals;
     const SessionId owner = is_ephemeral(operation.mode) ? session : 0;
-    nodes[path].stat = {
-        .czxid = zxid, .mzxid = zxid, .ctime = time_ms, .mtime = time_ms, .ephemeral_owner = owner, .pzxid = zxid};
+    nodes[path].stat = {.czxid = zxid,
+                        .mzxid = zxid,
+                        .ctime = time_ms,
+                        .mtime = time_ms,
+                        .ephemeral_owner = owner,
+                        .pzxid = zxid};
     ++parent(path).children_created;
     count_child(path, 1, zxid);
     return ErrorCode::ok;
@@ -51,7 +57,8 @@ struct Model {
     if (operation.code == OpCode::create) return add(operation, session, zxid, time_ms);
     if (!nodes.contains(operation.path)) return ErrorCode::no_node;
     Node& node = nodes.at(operation.path);
-    if (operation.version != any_version && operation.version != node.stat.version) return ErrorCode::bad_version;
+    if (operation.version != any_version && operation.version != node.stat.version)
+      return ErrorCode::bad_version;
     if (operation.code == OpCode::set_data) {
       node.data = as_text(*operation.data);
       node.stat.data_length = static_cast<std::int32_t>(node.data.size());
@@ -74,8 +81,11 @@ struct Model {
       return ErrorCode::ok;
     }
     Model changed = *this;
-    for (const Operation& operation : request.code() == OpCode::multi ? request.multi : std::vector{request.operation}) {
-      if (const ErrorCode error = changed.write(operation, session, zxid, time_ms); error != ErrorCode::ok) return error;
+    for (const Operation& operation :
+         request.code() == OpCode::multi ? request.multi : std::vector{request.operation}) {
+      if (const ErrorCode error = changed.write(operation, session, zxid, time_ms);
+          error != ErrorCode::ok)
+        return error;
     }
     *this = changed;
     return ErrorCode::ok;
@@ -95,10 +105,13 @@ struct Model {
     for (const auto& [path, node] : nodes) {
       const Znode* const real = tree.find(path);
       if (real == nullptr || real->stat() != node.stat) return path;
-      if (as_text(real->data.value_or(Slice())) != node.data || tree.children_of(path) != children_of(path)) return path;
+      if (as_text(real->data.value_or(Slice())) != node.data ||
+          tree.children_of(path) != children_of(path))
+        return path;
     }
     constexpr std::size_t system_znodes = 3;
-    return tree.size() == nodes.size() + system_znodes && PathsView(tree, no_pause).count_descendants("/") + 1 == tree.size()
+    return tree.size() == nodes.size() + system_znodes &&
+                   PathsView(tree, no_pause).count_descendants("/") + 1 == tree.size()
                ? ""
                : "the size";
   }
@@ -121,7 +134,9 @@ class Clients : public Rig {
     for (std::uint64_t depth = 1 + random.below(1 + random.below(3)); depth > 0; --depth)
       path += names.at(random.below(names.size()));
     const std::uint64_t kind = random.below(10);
-    if (kind < 4) return create(path, kind < 2 ? CreateMode::persistent : static_cast<CreateMode>(random.below(4)));
+    if (kind < 4)
+      return create(path,
+                    kind < 2 ? CreateMode::persistent : static_cast<CreateMode>(random.below(4)));
     Operation chosen{.code = OpCode::check, .path = path};
     if (kind < 6) {
       chosen = erase(path);
@@ -142,7 +157,8 @@ class Clients : public Rig {
     ++time_ms;
     if (random.chance({1, 20})) return {.operation = {.code = OpCode::close}};
     const Operation single = operation();
-    return single.code == OpCode::check || random.chance({1, 4}) ? multi(operations()) : Request{.operation = single};
+    return single.code == OpCode::check || random.chance({1, 4}) ? multi(operations())
+                                                                 : Request{.operation = single};
   }
 
   Command next_command() {
@@ -169,7 +185,8 @@ TEST_CASE("random requests give the errors, znodes and stats of the model") {
       const SessionId session = clients.session();
       const Request request = clients.request();
       CAPTURE(seed, step, to_string(request));
-      const ErrorCode expected = model.apply(request, session, clients.state.zxid + 1, clients.time_ms);
+      const ErrorCode expected =
+          model.apply(request, session, clients.state.zxid + 1, clients.time_ms);
       REQUIRE(clients.send(session, request).reply.first_error() == expected);
       const std::string difference = model.difference(clients.state.tree);
       CAPTURE(difference);
@@ -177,7 +194,8 @@ TEST_CASE("random requests give the errors, znodes and stats of the model") {
       seen.insert(expected);
     }
   }
-  CHECK(seen == std::set{ErrorCode::ok, ErrorCode::no_node, ErrorCode::node_exists, ErrorCode::bad_version, ErrorCode::not_empty,
+  CHECK(seen == std::set{ErrorCode::ok, ErrorCode::no_node, ErrorCode::node_exists,
+                         ErrorCode::bad_version, ErrorCode::not_empty,
                          ErrorCode::no_children_for_ephemerals});
 }
 
@@ -236,11 +254,13 @@ TEST_CASE("the end of a session deletes its ephemeral znodes and no others") {
     });
     const std::size_t size_before = clients.state.tree.size();
 
-    const Outcome outcome = seed % 2 == 0 ? clients.send(session, {.operation = {.code = OpCode::close}})
-                                          : clients.apply({.kind = Command::Kind::expire, .session = session});
+    const Outcome outcome =
+        seed % 2 == 0 ? clients.send(session, {.operation = {.code = OpCode::close}})
+                      : clients.apply({.kind = Command::Kind::expire, .session = session});
     std::set<std::string> deleted;
     for (const Change& change : outcome.changes) {
-      if (change.type == EventType::deleted && !clients.has(change.path)) deleted.insert(change.path);
+      if (change.type == EventType::deleted && !clients.has(change.path))
+        deleted.insert(change.path);
     }
     CHECK(outcome.ends_session);
     CHECK(deleted == owned);

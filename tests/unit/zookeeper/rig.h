@@ -10,7 +10,8 @@
 
 namespace faultline::zookeeper {
 
-inline Operation create(const std::string& path, CreateMode mode = CreateMode::persistent, const Acl& acl = open_acl()) {
+inline Operation create(const std::string& path, CreateMode mode = CreateMode::persistent,
+                        const Acl& acl = open_acl()) {
   return {.code = OpCode::create, .path = path, .acl = acl, .mode = mode};
 }
 inline Operation erase(const std::string& path) { return {.code = OpCode::remove, .path = path}; }
@@ -27,7 +28,9 @@ struct Rig {
   Identities identities{};
 
   Outcome apply(const Command& command) { return state.apply(command).value(); }
-  SessionId open() { return apply({.kind = Command::Kind::open, .timeout_ms = 4000, .password = "secret"}).session; }
+  SessionId open() {
+    return apply({.kind = Command::Kind::open, .timeout_ms = 4000, .password = "secret"}).session;
+  }
 
   /// Builds the next command of the session's current connection.
   Command command(SessionId session, const Request& request) const {
@@ -39,8 +42,12 @@ struct Rig {
             .identities = identities,
             .request = to_jute(request)};
   }
-  Outcome send(SessionId session, const Request& request) { return apply(command(session, request)); }
-  ErrorCode write(SessionId session, const Operation& operation) { return send(session, {.operation = operation}).reply.error; }
+  Outcome send(SessionId session, const Request& request) {
+    return apply(command(session, request));
+  }
+  ErrorCode write(SessionId session, const Operation& operation) {
+    return send(session, {.operation = operation}).reply.error;
+  }
 
   bool has(std::string_view path) const { return state.tree.find(path) != nullptr; }
   std::string snapshot() { return std::string(as_text(encode_snapshot(state))); }

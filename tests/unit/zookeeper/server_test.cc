@@ -14,8 +14,10 @@ using Ids = std::vector<SessionId>;
 constexpr Zxid no_import = -1;
 
 /// Of three participants, 1 to 3, and the observer 4.
-Founding decide(std::int32_t self, Zxid imported, const std::map<std::int32_t, Standing>& responses) {
-  return decide_founding({{1, {}}, {2, {}}, {3, {}}, {4, {.is_observer = true}}}, self, imported, responses);
+Founding decide(std::int32_t self, Zxid imported,
+                const std::map<std::int32_t, Standing>& responses) {
+  return decide_founding({{1, {}}, {2, {}}, {3, {}}, {4, {.is_observer = true}}}, self, imported,
+                         responses);
 }
 
 TEST_CASE("a new ensemble is founded by a majority of its participants") {
@@ -38,12 +40,14 @@ TEST_CASE("an import is refused if the ensemble has begun with less") {
   CHECK(decide(1, 7, {{2, {Phase::running, 7}}}) == Founding::join);
 }
 
-TEST_CASE("exactly one server with the newest import founds the ensemble, after all have responded") {
+TEST_CASE(
+    "exactly one server with the newest import founds the ensemble, after all have responded") {
   CHECK(decide(1, 7, {{2, {}}}) == Founding::wait);
   for (int choice = 1; choice < 27; ++choice) {
     CAPTURE(choice);
-    const std::map<std::int32_t, Standing> all{
-        {1, {.imported = choice % 3 - 1}}, {2, {.imported = choice / 3 % 3 - 1}}, {3, {.imported = choice / 9 - 1}}};
+    const std::map<std::int32_t, Standing> all{{1, {.imported = choice % 3 - 1}},
+                                               {2, {.imported = choice / 3 % 3 - 1}},
+                                               {3, {.imported = choice / 9 - 1}}};
     int founders = 0;
     for (const auto& [id, own] : all) {
       std::map<std::int32_t, Standing> others = all;

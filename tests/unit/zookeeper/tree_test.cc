@@ -12,25 +12,47 @@ using Watchers = std::vector<Watcher>;
 
 Watchers fire(WatchTable& table, EventType type, const std::string& path) {
   Watchers watchers;
-  for (const Firing::Receiver& receiver : table.fire({{type, path, nullptr}}).receivers) watchers.push_back(receiver.watcher);
+  for (const Firing::Receiver& receiver : table.fire({{type, path, nullptr}}).receivers)
+    watchers.push_back(receiver.watcher);
   return watchers;
 }
 
-TEST_CASE("a path is absolute, has no empty or relative part, and is UTF-8 without the forbidden characters") {
-  for (const char* path : {"/", "/a", "/a/b", "/.a", "/...", "/a b", "/\u00a0", "/\ud7ff", "/\uf900", "/\uffef"}) {
+TEST_CASE(
+    "a path is absolute, has no empty or relative part, and is UTF-8 without the forbidden "
+    "characters") {
+  for (const char* path :
+       {"/", "/a", "/a/b", "/.a", "/...", "/a b", "/\u00a0", "/\ud7ff", "/\uf900", "/\uffef"}) {
     CAPTURE(path);
     CHECK(is_valid_path(path));
   }
-  for (const char* path : {"",      "a",         "a/b",           "//",           "/a/",     "/a//b",   "/.",          "/a/../b",
-                           "/\x1f", "/\x7f",     "/\xc2\x9f",     "/\ue000",      "/\uf8ff", "/\ufff0", "/\U0001f600", "/\xc3",
-                           "/\x80", "/\xc0\xaf", "/\xe0\x80\xaf", "/\xed\xa0\x80"}) {
+  for (const char* path : {"",
+                           "a",
+                           "a/b",
+                           "//",
+                           "/a/",
+                           "/a//b",
+                           "/.",
+                           "/a/../b",
+                           "/\x1f",
+                           "/\x7f",
+                           "/\xc2\x9f",
+                           "/\ue000",
+                           "/\uf8ff",
+                           "/\ufff0",
+                           "/\U0001f600",
+                           "/\xc3",
+                           "/\x80",
+                           "/\xc0\xaf",
+                           "/\xe0\x80\xaf",
+                           "/\xed\xa0\x80"}) {
     CAPTURE(path);
     CHECK_FALSE(is_valid_path(path));
   }
   CHECK_FALSE(is_valid_path(std::string_view("/a\0b", 4)));
 }
 
-TEST_CASE("only a sequential create may end in a slash, and the system's znodes cannot be deleted") {
+TEST_CASE(
+    "only a sequential create may end in a slash, and the system's znodes cannot be deleted") {
   Rig rig;
   const SessionId session = rig.open();
   CHECK(rig.write(session, create("/a")) == ErrorCode::ok);
@@ -67,7 +89,8 @@ TEST_CASE("a resumed session ignores what was decided for its former connection"
 TEST_CASE("the scheme auth gives a znode to the identities of its creator") {
   Rig rig;
   const SessionId session = rig.open();
-  const Operation create_own = create("/a", CreateMode::persistent, {{permission::all, {"auth", ""}}});
+  const Operation create_own =
+      create("/a", CreateMode::persistent, {{permission::all, {"auth", ""}}});
   CHECK(rig.write(session, create_own) == ErrorCode::invalid_acl);
   rig.identities = {digest_identity("alice:secret")};
   CHECK(rig.write(session, create_own) == ErrorCode::ok);
@@ -90,13 +113,16 @@ TEST_CASE("a container is deleted after its last child, and a TTL znode after it
     rig.apply({.kind = Command::Kind::reap, .time_ms = rig.time_ms + later_ms, .text = path});
     return !rig.has(path);
   };
-  REQUIRE(
-      rig.write(session, {.code = OpCode::create_container, .path = "/c", .acl = open_acl(), .mode = CreateMode::container}) ==
-      ErrorCode::ok);
+  REQUIRE(rig.write(session, {.code = OpCode::create_container,
+                              .path = "/c",
+                              .acl = open_acl(),
+                              .mode = CreateMode::container}) == ErrorCode::ok);
   CHECK_FALSE(is_reaped("/c", 0));
-  REQUIRE(rig.write(session,
-                    {.code = OpCode::create_ttl, .path = "/c/t", .acl = open_acl(), .mode = CreateMode::ttl, .ttl_ms = 100}) ==
-          ErrorCode::ok);
+  REQUIRE(rig.write(session, {.code = OpCode::create_ttl,
+                              .path = "/c/t",
+                              .acl = open_acl(),
+                              .mode = CreateMode::ttl,
+                              .ttl_ms = 100}) == ErrorCode::ok);
   CHECK_FALSE(is_reaped("/c", 0));
   CHECK_FALSE(is_reaped("/c/t", 99));
   CHECK(is_reaped("/c/t", 101));
@@ -118,7 +144,8 @@ TEST_CASE("a data watch and a child watch fire once, each for its own events") {
 
 TEST_CASE("a watcher with several watches gets one event, and keeps the persistent ones") {
   WatchTable table(1 << 20);
-  for (const WatchKinds kind : {watch::data, watch::children, watch::persistent}) table.add(1, "/a/b", kind);
+  for (const WatchKinds kind : {watch::data, watch::children, watch::persistent})
+    table.add(1, "/a/b", kind);
   table.add(1, "/a", watch::recursive);
   CHECK(fire(table, EventType::deleted, "/a/b") == Watchers{1});
   CHECK_FALSE(table.has(1, "/a/b", watch::data | watch::children));
@@ -131,26 +158,34 @@ TEST_CASE("a watcher with several watches gets one event, and keeps the persiste
   CHECK(table.size() == 0);
 }
 
-TEST_CASE("the watchers of a path share one list of a transaction's changes, and each gets a change once") {
+TEST_CASE(
+    "the watchers of a path share one list of a transaction's changes, and each gets a change "
+    "once") {
   WatchTable table(1 << 20);
   for (const Watcher watcher : Watchers{1, 2, 3}) table.add(watcher, "/", watch::recursive);
   table.add(2, "/a", watch::persistent);
   table.add(4, "/a", watch::data);
   const Change set_a{EventType::data_changed, "/a", nullptr};
-  const Firing firing =
-      table.fire({{EventType::created, "/b", nullptr}, set_a, {EventType::children_changed, "/a", nullptr}, set_a});
+  const Firing firing = table.fire({{EventType::created, "/b", nullptr},
+                                    set_a,
+                                    {EventType::children_changed, "/a", nullptr},
+                                    set_a});
 
   std::map<Watcher, Indexes> changes;
-  for (const Firing::Receiver& receiver : firing.receivers) changes[receiver.watcher] = changes_in(firing.lists, receiver.lists);
+  for (const Firing::Receiver& receiver : firing.receivers)
+    changes[receiver.watcher] = changes_in(firing.lists, receiver.lists);
   CHECK(firing.lists.size() == 3);
-  CHECK(changes == std::map<Watcher, Indexes>{{1, {0, 1, 3}}, {2, {0, 1, 2, 3}}, {3, {0, 1, 3}}, {4, {1}}});
+  CHECK(changes ==
+        std::map<Watcher, Indexes>{{1, {0, 1, 3}}, {2, {0, 1, 2, 3}}, {3, {0, 1, 3}}, {4, {1}}});
 }
 
 TEST_CASE("the watches of a removed watcher are swept in steps, and their memory is free again") {
   WatchTable table(3'000'000);
   const auto fill = [&](Watcher watcher) {
     int added = 0;
-    while (table.add(watcher, "/" + std::to_string(added), added % 2 == 0 ? watch::data : watch::recursive)) ++added;
+    while (table.add(watcher, "/" + std::to_string(added),
+                     added % 2 == 0 ? watch::data : watch::recursive))
+      ++added;
     return added;
   };
   table.add(1, "/0", watch::data);

@@ -1,5 +1,6 @@
-// The handlers of the group APIs. They translate between the versions of a request and GroupCoordinator
-// (broker/coordinator/group_coordinator.h), and charge the memory of large responses. Errors are codes inside the response.
+// The handlers of the group APIs. They translate between the versions of a request and
+// GroupCoordinator (broker/coordinator/group_coordinator.h), and charge the memory of large
+// responses. Errors are codes inside the response.
 #pragma once
 
 #include "broker/server/handlers/handler.h"
@@ -9,7 +10,8 @@ namespace faultline {
 struct GroupCall {
   HandlerContext context;
   const protocol::RequestHeader& header;
-  /// The memory for a response whose size depends on the group and not on the request. It is held until the response is sent.
+  /// The memory for a response whose size depends on the group and not on the request. It is held
+  /// until the response is sent.
   MemoryCharge memory;
 
   coordinator::GroupCoordinator& groups() const { return context.broker.groups(); }
@@ -23,16 +25,23 @@ protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupReq
 protocol::SyncGroupResponse handle(GroupCall& call, const protocol::SyncGroupRequest& request);
 protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatRequest& request);
 protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupRequest& request);
-protocol::ConsumerGroupHeartbeatResponse handle(GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request);
+protocol::ConsumerGroupHeartbeatResponse handle(
+    GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request);
 // offset_requests.cc
-protocol::OffsetCommitResponse handle(GroupCall& call, const protocol::OffsetCommitRequest& request);
-protocol::TxnOffsetCommitResponse handle(GroupCall& call, const protocol::TxnOffsetCommitRequest& request);
+protocol::OffsetCommitResponse handle(GroupCall& call,
+                                      const protocol::OffsetCommitRequest& request);
+protocol::TxnOffsetCommitResponse handle(GroupCall& call,
+                                         const protocol::TxnOffsetCommitRequest& request);
 protocol::OffsetFetchResponse handle(GroupCall& call, const protocol::OffsetFetchRequest& request);
-protocol::OffsetDeleteResponse handle(GroupCall& call, const protocol::OffsetDeleteRequest& request);
+protocol::OffsetDeleteResponse handle(GroupCall& call,
+                                      const protocol::OffsetDeleteRequest& request);
 // admin_requests.cc
-protocol::DescribeGroupsResponse handle(GroupCall& call, const protocol::DescribeGroupsRequest& request);
-protocol::ConsumerGroupDescribeResponse handle(GroupCall& call, const protocol::ConsumerGroupDescribeRequest& request);
+protocol::DescribeGroupsResponse handle(GroupCall& call,
+                                        const protocol::DescribeGroupsRequest& request);
+protocol::ConsumerGroupDescribeResponse handle(
+    GroupCall& call, const protocol::ConsumerGroupDescribeRequest& request);
 protocol::ListGroupsResponse handle(GroupCall& call, const protocol::ListGroupsRequest& request);
-protocol::DeleteGroupsResponse handle(GroupCall& call, const protocol::DeleteGroupsRequest& request);
+protocol::DeleteGroupsResponse handle(GroupCall& call,
+                                      const protocol::DeleteGroupsRequest& request);
 
 }  // namespace faultline

@@ -19,7 +19,8 @@ constexpr Duration mute_check_interval = 1s;
 
 quota::Windows windows_of(const BrokerConfig& config, QuotaKind kind) {
   if (kind == QuotaKind::controller_mutation_rate)
-    return {config.controller_quota_window_num, std::chrono::seconds(config.controller_quota_window_size_seconds)};
+    return {config.controller_quota_window_num,
+            std::chrono::seconds(config.controller_quota_window_size_seconds)};
   return {config.quota_window_num, std::chrono::seconds(config.quota_window_size_seconds)};
 }
 
@@ -30,7 +31,9 @@ std::string_view user_of(std::string_view principal) {
 
 /// Recognises the client ids that broker/node uses. A cluster without a key trusts every peer, and
 /// can distinguish nodes from clients only by these ids.
-bool is_client_id_of_node(std::string_view client_id) { return client_id == "replica" || client_id.starts_with("broker-"); }
+bool is_client_id_of_node(std::string_view client_id) {
+  return client_id == "replica" || client_id.starts_with("broker-");
+}
 
 }  // namespace
 
@@ -51,7 +54,9 @@ Result<> BrokerQuotas::admit_connection(const Caller& caller) {
     // The wait before the close slows down a client that connects again at once.
     const Duration wait = admitted ? meter.delay() : connection_wait_max;
     if (wait > Duration()) TRY(sleep_until(after(meter.now, wait)));
-    return admitted ? Result<>() : Error(Errc::timed_out, std::string("new connections come faster than ") + what);
+    return admitted
+               ? Result<>()
+               : Error(Errc::timed_out, std::string("new connections come faster than ") + what);
   };
   if (const metadata::QuotaTable& quotas = image_.quotas(kind); !quotas.empty()) {
     const std::string address = quota::canonical_address(caller.host).value_or(caller.host);
@@ -59,7 +64,8 @@ Result<> BrokerQuotas::admit_connection(const Caller& caller) {
       TRY(take_turn(meter_of(kind, *rule), "the connection_creation_rate of this address"));
   }
   if (config_.max_connection_creation_rate == INT32_MAX) return {};
-  const quota::Limit limit = quota::limit_of(kind, config_.max_connection_creation_rate, windows_of(config_, kind));
+  const quota::Limit limit =
+      quota::limit_of(kind, config_.max_connection_creation_rate, windows_of(config_, kind));
   return take_turn({all_connections_, limit, env_.clock.now()}, "max.connection.creation.rate");
 }
 
@@ -69,10 +75,12 @@ BrokerQuotas::Meter BrokerQuotas::meter_of(QuotaKind kind, const quota::Rule& ru
           quota::limit_of(kind, rule.value, windows_of(config_, kind)), now};
 }
 
-std::optional<BrokerQuotas::Meter> BrokerQuotas::meter(const Caller& caller, std::string_view client_id, QuotaKind kind) {
+std::optional<BrokerQuotas::Meter> BrokerQuotas::meter(const Caller& caller,
+                                                       std::string_view client_id, QuotaKind kind) {
   const metadata::QuotaTable& quotas = image_.quotas(kind);
   if (quotas.empty() || (caller.is_node && is_client_id_of_node(client_id))) return std::nullopt;
-  const std::optional<quota::Rule> rule = quota::rule_for_client(quotas, user_of(caller.principal), client_id);
+  const std::optional<quota::Rule> rule =
+      quota::rule_for_client(quotas, user_of(caller.principal), client_id);
   if (!rule) return std::nullopt;
   return meter_of(kind, *rule);
 }
@@ -91,7 +99,8 @@ void BrokerQuotas::mute(Caller& caller, Duration delay) const {
 // such a peer's requests, one request after each check.
 Result<> BrokerQuotas::wait_unmuted(Caller& caller) const {
   Throttle& throttle = caller.throttle;
-  while (throttle.muted_until && env_.clock.now() < *throttle.muted_until && throttle.muted_as_of == image_.quotas_as_of()) {
+  while (throttle.muted_until && env_.clock.now() < *throttle.muted_until &&
+         throttle.muted_as_of == image_.quotas_as_of()) {
     TRY(sleep_until(std::min(*throttle.muted_until, after(env_.clock.now(), mute_check_interval))));
     if (caller.stream.peer_has_ended()) break;
   }
@@ -101,7 +110,8 @@ Result<> BrokerQuotas::wait_unmuted(Caller& caller) const {
 
 std::int32_t BrokerQuotas::finish_request(Caller& caller, std::string_view client_id) {
   Throttle& throttle = caller.throttle;
-  const Duration run_time = std::exchange(throttle.run_time, {}) + Fiber::current()->take_run_time();
+  const Duration run_time =
+      std::exchange(throttle.run_time, {}) + Fiber::current()->take_run_time();
   if (const std::optional<Meter> time = meter(caller, client_id, QuotaKind::request_percentage))
     mute(caller, time->charge(run_time.count()));
   if (!throttle.muted_until || throttle.muted_as_of != image_.quotas_as_of()) return 0;
@@ -109,7 +119,8 @@ std::int32_t BrokerQuotas::finish_request(Caller& caller, std::string_view clien
   return static_cast<std::int32_t>(std::chrono::ceil<std::chrono::milliseconds>(left).count());
 }
 
-std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id, QuotaKind kind) {
+std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id,
+                                             QuotaKind kind) {
   if (caller.throttle.quotas == nullptr) return std::nullopt;
   return caller.throttle.quotas->meter(caller, client_id, kind);
 }
@@ -120,7 +131,9 @@ void charge_produced(Caller& caller, const protocol::RequestHeader& header, std:
 }
 
 std::int32_t throttle_time_ms(Caller& caller, const protocol::RequestHeader& header) {
-  return caller.throttle.quotas == nullptr ? 0 : caller.throttle.quotas->finish_request(caller, client_id_of(header));
+  return caller.throttle.quotas == nullptr
+             ? 0
+             : caller.throttle.quotas->finish_request(caller, client_id_of(header));
 }
 
 }  // namespace faultline

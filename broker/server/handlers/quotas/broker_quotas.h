@@ -40,7 +40,8 @@ class BrokerQuotas {
   Result<> admit(Caller& caller);
 
   /// Returns nothing if the caller has no such quota.
-  std::optional<Meter> meter(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
+  std::optional<Meter> meter(const Caller& caller, std::string_view client_id,
+                             metadata::QuotaKind kind);
   /// If there are several delays, the longest applies.
   void mute(Caller& caller, Duration delay) const;
   /// Suspends while the connection is muted. Errors: cancelled.
@@ -68,7 +69,8 @@ inline std::string_view client_id_of(const protocol::RequestHeader& header) {
 }
 
 /// Like BrokerQuotas::meter(), but returns nothing for an exempt caller.
-std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id, metadata::QuotaKind kind);
+std::optional<BrokerQuotas::Meter> meter_for(const Caller& caller, std::string_view client_id,
+                                             metadata::QuotaKind kind);
 
 /// Charges a Produce request (KIP-13). Call it before the connection's next request is read.
 void charge_produced(Caller& caller, const protocol::RequestHeader& header, std::size_t bytes);

@@ -15,7 +15,8 @@
 namespace faultline {
 namespace {
 
-std::optional<BrokerQuotas::Meter> consumer_meter(const Caller& caller, const protocol::RequestHeader& header) {
+std::optional<BrokerQuotas::Meter> consumer_meter(const Caller& caller,
+                                                  const protocol::RequestHeader& header) {
   return meter_for(caller, client_id_of(header), metadata::QuotaKind::consumer_byte_rate);
 }
 
@@ -45,13 +46,16 @@ void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
   caller.throttle.next_fetch_at = after(meter->now, delay);
 }
 
-Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
+Result<FetchResult> fetch_within_quota(HandlerContext context,
+                                       const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request) {
   if (const auto meter = consumer_meter(context.caller, header)) {
     // Limit the response to the remaining budget, but allow at least one second's worth of bytes.
     // Small responses keep the delays short.
-    const std::int64_t bytes_max = std::max(meter->bucket.available(meter->now, meter->limit), meter->limit.rate);
-    request.max_bytes = static_cast<std::int32_t>(std::min<std::int64_t>(request.max_bytes, bytes_max));
+    const std::int64_t bytes_max =
+        std::max(meter->bucket.available(meter->now, meter->limit), meter->limit.rate);
+    request.max_bytes =
+        static_cast<std::int32_t>(std::min<std::int64_t>(request.max_bytes, bytes_max));
   }
   const Time& next_fetch_at = context.caller.throttle.next_fetch_at;
   const Time before = next_fetch_at;

@@ -5,7 +5,8 @@
 
 namespace faultline {
 
-protocol::DescribeClientQuotasResponse handle(HandlerContext context, const protocol::DescribeClientQuotasRequest& request) {
+protocol::DescribeClientQuotasResponse handle(
+    HandlerContext context, const protocol::DescribeClientQuotasRequest& request) {
   auto entries = quota::describe_quotas(context.broker.image().quotas(), request);
   if (!entries) return refused(request, entries.error());
   protocol::DescribeClientQuotasResponse response;

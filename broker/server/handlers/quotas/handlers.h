@@ -6,21 +6,28 @@
 namespace faultline {
 
 /// Responds from this broker's metadata, as Kafka does.
-protocol::DescribeClientQuotasResponse handle(HandlerContext context, const protocol::DescribeClientQuotasRequest& request);
+protocol::DescribeClientQuotasResponse handle(HandlerContext context,
+                                              const protocol::DescribeClientQuotasRequest& request);
 
 /// Calls handle_fetch() and enforces consumer_byte_rate. May lower the max_bytes of `request`.
-Result<FetchResult> fetch_within_quota(HandlerContext context, const protocol::RequestHeader& header,
+Result<FetchResult> fetch_within_quota(HandlerContext context,
+                                       const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request);
-/// Charges the records of a consumer's response, or takes them out and delays the consumer. Requires: Throttle::responding is set.
+/// Charges the records of a consumer's response, or takes them out and delays the consumer.
+/// Requires: Throttle::responding is set.
 void charge_or_withhold(Caller& caller, protocol::FetchResponse& response);
 
 // These functions call forward() and enforce controller_mutation_rate. Requires:
 // Throttle::responding is set.
-protocol::CreatePartitionsResponse forward_within_quota(HandlerContext context, const protocol::CreatePartitionsRequest& request);
-protocol::CreateTopicsResponse forward_within_quota(HandlerContext context, const protocol::CreateTopicsRequest& request);
-protocol::DeleteTopicsResponse forward_within_quota(HandlerContext context, const protocol::DeleteTopicsRequest& request);
+protocol::CreatePartitionsResponse forward_within_quota(
+    HandlerContext context, const protocol::CreatePartitionsRequest& request);
+protocol::CreateTopicsResponse forward_within_quota(HandlerContext context,
+                                                    const protocol::CreateTopicsRequest& request);
+protocol::DeleteTopicsResponse forward_within_quota(HandlerContext context,
+                                                    const protocol::DeleteTopicsRequest& request);
 
-inline protocol::CreatePartitionsResponse handle(HandlerContext context, const protocol::CreatePartitionsRequest& request) {
+inline protocol::CreatePartitionsResponse handle(HandlerContext context,
+                                                 const protocol::CreatePartitionsRequest& request) {
   return forward_within_quota(context, request);
 }
 

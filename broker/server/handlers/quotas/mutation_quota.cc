@@ -26,7 +26,8 @@ struct Mutation {
 Mutation mutation_of(const Broker& broker, const protocol::CreateTopicsRequest::Topic& topic) {
   if (broker.image().topic(topic.name) != nullptr) return {};
   if (!topic.assignments.empty()) return {topic.name, std::ssize(topic.assignments)};
-  return {topic.name, topic.num_partitions < 0 ? broker.config().num_partitions : topic.num_partitions};
+  return {topic.name,
+          topic.num_partitions < 0 ? broker.config().num_partitions : topic.num_partitions};
 }
 
 Mutation mutation_of(const Broker& broker, const protocol::CreatePartitionsRequest::Topic& topic) {
@@ -36,7 +37,8 @@ Mutation mutation_of(const Broker& broker, const protocol::CreatePartitionsReque
 }
 
 Mutation mutation_of(const Broker& broker, const protocol::DeleteTopicsRequest::Topic& topic) {
-  const metadata::TopicImage* const found = topic.name ? broker.image().topic(*topic.name) : broker.image().topic(topic.topic_id);
+  const metadata::TopicImage* const found =
+      topic.name ? broker.image().topic(*topic.name) : broker.image().topic(topic.topic_id);
   if (found == nullptr) return {};
   return {found->name, std::ssize(found->partitions)};
 }
@@ -46,7 +48,8 @@ bool knows_throttling_error(const protocol::RequestHeader& header) {
     case protocol::ApiKey::create_topics: return header.api_version >= 6;
     case protocol::ApiKey::create_partitions: return header.api_version >= 3;
     case protocol::ApiKey::delete_topics: return header.api_version >= 5;
-    default: return true;  // For a Metadata request, the topic stays unknown and the client asks again.
+    // For a Metadata request, the topic stays unknown and the client asks again.
+    default: return true;
   }
 }
 
@@ -56,7 +59,9 @@ client::ResponseTo<Request> forward_mutations(HandlerContext context, const Requ
   Caller& caller = context.caller;
   ENSURE(caller.throttle.responding != nullptr);
   const protocol::RequestHeader& header = *caller.throttle.responding;
-  const auto meter = [&] { return meter_for(caller, client_id_of(header), metadata::QuotaKind::controller_mutation_rate); };
+  const auto meter = [&] {
+    return meter_for(caller, client_id_of(header), metadata::QuotaKind::controller_mutation_rate);
+  };
   const auto before = meter();
   if (!before) return forward(context, request);
 
@@ -81,32 +86,38 @@ client::ResponseTo<Request> forward_mutations(HandlerContext context, const Requ
   if (!admitted.topics.empty()) response = forward(context, admitted);
   if (const auto spent = meter()) {
     for (const auto& result : response.*results) {
-      const bool may_be_done = result.error_code == ErrorCode::none || result.error_code == ErrorCode::request_timed_out;
+      const bool may_be_done =
+          result.error_code == ErrorCode::none || result.error_code == ErrorCode::request_timed_out;
       if (may_be_done) spent->charge(units_of_topic[result.name]);
     }
     // Do not mute after a Metadata request, because the connection also carries requests that are
     // unrelated to this quota.
-    if (header.api_key != protocol::ApiKey::metadata) caller.throttle.quotas->mute(caller, spent->delay());
+    if (header.api_key != protocol::ApiKey::metadata)
+      caller.throttle.quotas->mute(caller, spent->delay());
   }
-  const auto errors = refused(rejected, ApiError(ErrorCode::throttling_quota_exceeded, "controller_mutation_rate is exceeded"));
-  (response.*results).insert((response.*results).end(), (errors.*results).begin(), (errors.*results).end());
+  const auto errors = refused(rejected, ApiError(ErrorCode::throttling_quota_exceeded,
+                                                 "controller_mutation_rate is exceeded"));
+  (response.*results)
+      .insert((response.*results).end(), (errors.*results).begin(), (errors.*results).end());
   return response;
 }
 
 }  // namespace
 
-protocol::CreatePartitionsResponse forward_within_quota(HandlerContext context,
-                                                        const protocol::CreatePartitionsRequest& request) {
+protocol::CreatePartitionsResponse forward_within_quota(
+    HandlerContext context, const protocol::CreatePartitionsRequest& request) {
   if (request.validate_only) return forward(context, request);
   return forward_mutations(context, request, &protocol::CreatePartitionsResponse::results);
 }
 
-protocol::CreateTopicsResponse forward_within_quota(HandlerContext context, const protocol::CreateTopicsRequest& request) {
+protocol::CreateTopicsResponse forward_within_quota(HandlerContext context,
+                                                    const protocol::CreateTopicsRequest& request) {
   if (request.validate_only) return forward(context, request);
   return forward_mutations(context, request, &protocol::CreateTopicsResponse::topics);
 }
 
-protocol::DeleteTopicsResponse forward_within_quota(HandlerContext context, const protocol::DeleteTopicsRequest& request) {
+protocol::DeleteTopicsResponse forward_within_quota(HandlerContext context,
+                                                    const protocol::DeleteTopicsRequest& request) {
   return forward_mutations(context, request, &protocol::DeleteTopicsResponse::responses);
 }
 

@@ -16,7 +16,8 @@ struct RequestHeader;
 }  // namespace protocol
 
 struct Throttle {
-  /// Null before the first request, and for a peer that is exempt: a node of the cluster, or any peer of a controller's listener.
+  /// Null before the first request, and for a peer that is exempt: a node of the cluster, or any
+  /// peer of a controller's listener.
   BrokerQuotas* quotas = nullptr;
   bool was_admitted = false;
   /// The request whose response is being built, which gives the client id. A connection builds one

@@ -30,10 +30,12 @@ void FetchSession::update(const protocol::FetchRequest& request, Time now) {
     for (auto& [key, entry] : entries_) activate(entry);
   }
   for (const auto& topic : request.topics) {
-    for (const auto& wanted : topic.partitions) name({topic.topic_id, topic.topic, wanted.partition}, wanted);
+    for (const auto& wanted : topic.partitions)
+      name({topic.topic_id, topic.topic, wanted.partition}, wanted);
   }
   for (const auto& topic : request.forgotten_topics_data) {
-    for (const std::int32_t partition : topic.partitions) forget({topic.topic_id, topic.topic, partition});
+    for (const std::int32_t partition : topic.partitions)
+      forget({topic.topic_id, topic.topic, partition});
   }
   // Update the time last, because this request does not confirm the old positions of the partitions
   // that it lists or forgets.
@@ -97,10 +99,12 @@ void FetchSession::end_rest(Entry& entry) {
 }
 
 replication::FollowerFetch FetchSession::position_of(const Entry& entry) const {
-  return {fetcher_.replica, fetcher_.broker_epoch, entry.wanted.fetch_offset, entry.wanted.log_start_offset};
+  return {fetcher_.replica, fetcher_.broker_epoch, entry.wanted.fetch_offset,
+          entry.wanted.log_start_offset};
 }
 
-Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context, const protocol::FetchRequest& request,
+Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context,
+                                                       const protocol::FetchRequest& request,
                                                        protocol::Version version) {
   const auto handler = fetcher_.is_replica() ? handle_replica_fetch : handle_consumer_fetch;
   wait_.deadline = poll_deadline(context, request);
@@ -108,15 +112,18 @@ Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context, c
   while (!empty()) {
     wait_.outdated = false;
     wait_.has_partitions_at_rest = active_.size() < entries_.size();
-    std::optional<FetchResult> result = TRY(handler(context, request_for_active(request), version, wait_));
+    std::optional<FetchResult> result =
+        TRY(handler(context, request_for_active(request), version, wait_));
     if (!result || empty()) continue;
-    reduce(context, result->response, fetcher_.is_replica() ? Reader::follower : consumer_with(request.isolation_level));
+    reduce(context, result->response,
+           fetcher_.is_replica() ? Reader::follower : consumer_with(request.isolation_level));
     return result;
   }
   return std::optional<FetchResult>();
 }
 
-protocol::FetchRequest FetchSession::request_for_active(const protocol::FetchRequest& request) const {
+protocol::FetchRequest FetchSession::request_for_active(
+    const protocol::FetchRequest& request) const {
   protocol::FetchRequest whole;
   whole.replica_id = request.replica_id;
   whole.replica_state = request.replica_state;
@@ -126,7 +133,8 @@ protocol::FetchRequest FetchSession::request_for_active(const protocol::FetchReq
   whole.rack_id = request.rack_id;
   for (const auto& [turn, entry] : active_) {
     const Key& key = *entry->key;
-    if (whole.topics.empty() || whole.topics.back().topic_id != key.topic_id || whole.topics.back().topic != key.topic)
+    if (whole.topics.empty() || whole.topics.back().topic_id != key.topic_id ||
+        whole.topics.back().topic != key.topic)
       whole.topics.push_back({key.topic, key.topic_id, {}});
     whole.topics.back().partitions.push_back(entry->wanted);
   }
@@ -134,7 +142,8 @@ protocol::FetchRequest FetchSession::request_for_active(const protocol::FetchReq
 }
 
 /// Removes the data that the client already knows from the response. Does not suspend.
-void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response, Reader reader) {
+void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response,
+                          Reader reader) {
   for (protocol::FetchResponse::Topic& topic : response.responses) {
     Key key{topic.topic_id, topic.topic};
     std::vector<protocol::FetchResponse::Topic::Partition> news;
@@ -144,11 +153,14 @@ void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& respo
     }
     topic.partitions = std::move(news);
   }
-  std::erase_if(response.responses, [](const protocol::FetchResponse::Topic& topic) { return topic.partitions.empty(); });
+  std::erase_if(response.responses, [](const protocol::FetchResponse::Topic& topic) {
+    return topic.partitions.empty();
+  });
 }
 
 /// Returns whether the response must include the partition.
-bool FetchSession::take_result(HandlerContext context, Entry& entry, const protocol::FetchResponse::Topic::Partition& result,
+bool FetchSession::take_result(HandlerContext context, Entry& entry,
+                               const protocol::FetchResponse::Topic::Partition& result,
                                Reader reader) {
   if (!was_read(result) || result.preferred_read_replica >= 0) {
     entry.reported.reset();
@@ -160,7 +172,8 @@ bool FetchSession::take_result(HandlerContext context, Entry& entry, const proto
     move_to_end(entry);
     return true;
   }
-  // A follower names the partitions that were reported, and so decides their order when not all of them fit into a response.
+  // A follower names the partitions that were reported, and so decides their order when not all of
+  // them fit into a response.
   const bool rests = try_to_rest(context, entry, reader);
   return has_new_bounds || (!rests && fetcher_.is_replica());
 }
@@ -170,24 +183,28 @@ bool FetchSession::take_result(HandlerContext context, Entry& entry, const proto
 bool FetchSession::try_to_rest(HandlerContext context, Entry& entry, Reader reader) {
   const Replicas& replicas = context.broker.replicas();
   const Key& key = *entry.key;
-  const auto found =
-      key.topic.empty() ? replicas.partition(key.topic_id, key.partition) : replicas.partition(key.topic, key.partition);
+  const auto found = key.topic.empty() ? replicas.partition(key.topic_id, key.partition)
+                                       : replicas.partition(key.topic, key.partition);
   if (!found) return false;
 
   Partition& partition = **found;
   const std::int64_t offset = entry.wanted.fetch_offset;
-  if (!partition.check_leader_epoch(entry.wanted.current_leader_epoch, ReadFrom::any_replica)) return false;
+  if (!partition.check_leader_epoch(entry.wanted.current_leader_epoch, ReadFrom::any_replica))
+    return false;
   const std::int64_t watermark = partition.high_watermark();
-  const std::int64_t stable = reader == Reader::follower ? watermark : partition.last_stable_offset();
+  const std::int64_t stable =
+      reader == Reader::follower ? watermark : partition.last_stable_offset();
   if (entry.reported != Bounds{watermark, stable, partition.log_start_offset()}) return false;
-  const bool has_all = reader == Reader::follower
-                           ? partition.is_at_rest(position_of(entry))
-                           : offset <= partition.log_end_offset() && partition.readable_bytes(offset, reader) == 0;
+  const bool has_all =
+      reader == Reader::follower
+          ? partition.is_at_rest(position_of(entry))
+          : offset <= partition.log_end_offset() && partition.readable_bytes(offset, reader) == 0;
   if (!has_all || partition.diverging(offset, entry.wanted.last_fetched_epoch)) return false;
 
   active_.erase(entry.turn);
   entry.at_rest = &partition;
-  entry.alarm.set(partition.watchers(), fetcher_.is_replica() ? fetcher_.replica : replication::no_broker);
+  entry.alarm.set(partition.watchers(),
+                  fetcher_.is_replica() ? fetcher_.replica : replication::no_broker);
   return true;
 }
 

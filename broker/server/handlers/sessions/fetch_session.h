@@ -35,7 +35,8 @@ class FetchSession {
   /// Serves the request that was passed to update(). Suspends. Returns: nothing if the session has
   /// ended meanwhile.
   /// Errors: cancelled.
-  Result<std::optional<FetchResult>> serve(HandlerContext context, const protocol::FetchRequest& request,
+  Result<std::optional<FetchResult>> serve(HandlerContext context,
+                                           const protocol::FetchRequest& request,
                                            protocol::Version version);
   /// Drops all partitions, and ends the wait of a request.
   void end();
@@ -65,7 +66,7 @@ class FetchSession {
     protocol::FetchRequest::Topic::Partition wanted;
     /// unset if the client has not received the partition yet, or got an error
     std::optional<Bounds> reported;
-    std::uint64_t turn = 0;  // The entry with the lowest turn is read first.
+    std::uint64_t turn = 0;        // The entry with the lowest turn is read first.
     Partition* at_rest = nullptr;  // This pointer is valid while the alarm is set or firing.
     Watchers::Alarm alarm;
   };
@@ -80,7 +81,8 @@ class FetchSession {
   replication::FollowerFetch position_of(const Entry& entry) const;
   protocol::FetchRequest request_for_active(const protocol::FetchRequest& request) const;
   void reduce(HandlerContext context, protocol::FetchResponse& response, Reader reader);
-  bool take_result(HandlerContext context, Entry& entry, const protocol::FetchResponse::Topic::Partition& result, Reader reader);
+  bool take_result(HandlerContext context, Entry& entry,
+                   const protocol::FetchResponse::Topic::Partition& result, Reader reader);
   bool try_to_rest(HandlerContext context, Entry& entry, Reader reader);
 
   const Fetcher fetcher_;

@@ -9,8 +9,9 @@ namespace {
 using fetch_cache::SessionId;
 
 fetch_cache::SessionCache cache_of(const BrokerConfig& config, std::int64_t bytes) {
-  return fetch_cache::SessionCache({.sessions = static_cast<std::size_t>(config.max_incremental_fetch_session_cache_slots),
-                                    .bytes = static_cast<std::size_t>(bytes)});
+  return fetch_cache::SessionCache(
+      {.sessions = static_cast<std::size_t>(config.max_incremental_fetch_session_cache_slots),
+       .bytes = static_cast<std::size_t>(bytes)});
 }
 
 FetchResult session_error(ErrorCode code) {
@@ -29,8 +30,8 @@ ErrorCode error_of(fetch_cache::Verdict verdict) {
   return ErrorCode::unknown_server_error;
 }
 
-// The memory of the request covers only the partitions that it names, and the session may serve the next request before the
-// client has read this response.
+// The memory of the request covers only the partitions that it names, and the session may serve the
+// next request before the client has read this response.
 void charge_partitions(FetchResult& result) {
   constexpr std::size_t frame_bytes_per_partition = 64;
   std::size_t bytes = record_bytes(result.response);
@@ -57,7 +58,8 @@ struct FetchSessions::Call {
   }
   Result<FetchResult> serve_without_session() const {
     FetchWait wait{poll_deadline(context, request)};
-    return *TRY((fetcher.is_replica() ? handle_replica_fetch : handle_consumer_fetch)(context, request, version, wait));
+    return *TRY((fetcher.is_replica() ? handle_replica_fetch : handle_consumer_fetch)(
+        context, request, version, wait));
   }
 };
 
@@ -70,7 +72,8 @@ void FetchSessions::Table::drop_ended() {
   for (const SessionId id : cache.take_ended()) sessions.extract(id).mapped()->end();
 }
 
-Result<FetchResult> FetchSessions::serve(HandlerContext context, const protocol::FetchRequest& request,
+Result<FetchResult> FetchSessions::serve(HandlerContext context,
+                                         const protocol::FetchRequest& request,
                                          protocol::Version version) {
   const Fetcher fetcher = fetcher_of(request, version);
   const Call call{.context = context,
@@ -79,18 +82,22 @@ Result<FetchResult> FetchSessions::serve(HandlerContext context, const protocol:
                   .fetcher = fetcher,
                   .owner = {context.caller.principal, fetcher.replica, fetcher.broker_epoch},
                   .table = fetcher.is_replica() ? followers_ : consumers_};
-  const bool is_full = request.session_epoch == fetch_cache::opening_epoch || request.session_epoch == fetch_cache::closing_epoch;
+  const bool is_full = request.session_epoch == fetch_cache::opening_epoch ||
+                       request.session_epoch == fetch_cache::closing_epoch;
   return is_full ? serve_full(call) : serve_incremental(call);
 }
 
 Result<FetchResult> FetchSessions::serve_full(const Call& call) {
   call.close(call.request.session_id);
-  if (call.request.session_epoch == fetch_cache::closing_epoch || call.fetcher.repairs()) return call.serve_without_session();
+  if (call.request.session_epoch == fetch_cache::closing_epoch || call.fetcher.repairs())
+    return call.serve_without_session();
   auto session = std::make_shared<FetchSession>(call.fetcher);
   const std::size_t bytes = session->bytes_with(call.request);
-  if (bytes == 0 || call.context.env.buggify.fires("fetch_sessions.decline")) return call.serve_without_session();
+  if (bytes == 0 || call.context.env.buggify.fires("fetch_sessions.decline"))
+    return call.serve_without_session();
   const auto sample = static_cast<std::uint32_t>(ids_.next());
-  const SessionId id = call.table.cache.open(sample, call.owner, call.has_topic_ids(), bytes, call.now());
+  const SessionId id =
+      call.table.cache.open(sample, call.owner, call.has_topic_ids(), bytes, call.now());
   call.table.drop_ended();
   if (id == fetch_cache::no_session) return call.serve_without_session();
   call.table.sessions.emplace(id, std::move(session));
@@ -100,8 +107,8 @@ Result<FetchResult> FetchSessions::serve_full(const Call& call) {
 Result<FetchResult> FetchSessions::serve_incremental(const Call& call) {
   const SessionId id = call.request.session_id;
   if (call.context.env.buggify.fires("fetch_sessions.evict")) call.close(id);
-  const ErrorCode error =
-      error_of(call.table.cache.resume(id, call.request.session_epoch, call.owner, call.has_topic_ids(), call.now()));
+  const ErrorCode error = error_of(call.table.cache.resume(
+      id, call.request.session_epoch, call.owner, call.has_topic_ids(), call.now()));
   return error == ErrorCode::none ? serve_in(call, id) : session_error(error);
 }
 

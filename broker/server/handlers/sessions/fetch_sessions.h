@@ -17,9 +17,11 @@ class FetchSessions {
  public:
   FetchSessions(Env& env, const BrokerConfig& config);
 
-  /// Serves any fetch, in a session or not. Requires: a request with a replica id comes from a node. Suspends.
+  /// Serves any fetch, in a session or not. Requires: a request with a replica id comes from a
+  /// node. Suspends.
   /// Errors: cancelled.
-  Result<FetchResult> serve(HandlerContext context, const protocol::FetchRequest& request, protocol::Version version);
+  Result<FetchResult> serve(HandlerContext context, const protocol::FetchRequest& request,
+                            protocol::Version version);
 
  private:
   struct Table {
@@ -27,7 +29,8 @@ class FetchSessions {
     void drop_ended();
 
     fetch_cache::SessionCache cache;
-    std::map<fetch_cache::SessionId, std::shared_ptr<FetchSession>> sessions{};  // Each session is shared with the request that it is serving.
+    // Each session is shared with the request that it is serving.
+    std::map<fetch_cache::SessionId, std::shared_ptr<FetchSession>> sessions{};
   };
   struct Call;
 

@@ -4,7 +4,8 @@
 
 namespace faultline {
 
-protocol::AlterConfigsResponse handle(HandlerContext context, const protocol::AlterConfigsRequest& request) {
+protocol::AlterConfigsResponse handle(HandlerContext context,
+                                      const protocol::AlterConfigsRequest& request) {
   protocol::AlterConfigsResponse response = forward_settings(context, request);
   tell_idle_settings(context.env.trace, request, response);
   return response;

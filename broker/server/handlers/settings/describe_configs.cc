@@ -32,7 +32,8 @@ class Describer {
   /// For a topic default, `name` differs from the key's name, because brokers have their own names
   /// for topic defaults.
   template <class Config>
-  void add(const ConfigKey<Config>& key, std::string_view name, const Values& values, bool read_only) {
+  void add(const ConfigKey<Config>& key, std::string_view name, const Values& values,
+           bool read_only) {
     if (!is_wanted(name)) return;
     Description& description = descriptions_.emplace_back();
     description.name = std::string(name);
@@ -41,10 +42,12 @@ class Describer {
     description.config_source = static_cast<std::int8_t>(values.front().source);
     description.config_type = static_cast<std::int8_t>(key.type());
     if (request_.include_documentation)
-      description.documentation = (key.has_effect ? "" : "No effect here. ") + std::string(key.documentation);
+      description.documentation =
+          (key.has_effect ? "" : "No effect here. ") + std::string(key.documentation);
     if (!request_.include_synonyms) return;
     for (const ConfigSources::Value& value : values)
-      description.synonyms.push_back({value.key, value.text, static_cast<std::int8_t>(value.source)});
+      description.synonyms.push_back(
+          {value.key, value.text, static_cast<std::int8_t>(value.source)});
   }
 
   /// Adds a TLS or SASL setting that the broker was started with.
@@ -69,8 +72,10 @@ class Describer {
     description.config_source = static_cast<std::int8_t>(source);
     const bool has_effect = source == ConfigSource::this_broker && is_store_of_listener(name);
     if (request_.include_documentation)
-      description.documentation = has_effect ? find_security_key(name)->documentation : "No effect here.";
-    if (request_.include_synonyms) description.synonyms.push_back({name, description.value, description.config_source});
+      description.documentation =
+          has_effect ? find_security_key(name)->documentation : "No effect here.";
+    if (request_.include_synonyms)
+      description.synonyms.push_back({name, description.value, description.config_source});
   }
 
   void add_logger(const std::string& name, const std::string& level) {
@@ -100,7 +105,8 @@ Outcome<> describe_topic(Broker& broker, const std::string& name, Describer& des
     return ApiError(ErrorCode::unknown_topic_or_partition, "no topic '" + name + "'");
   }
   const ConfigSources sources(broker.config(), broker.image());
-  const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::topic, name);
+  const metadata::ConfigValues& overrides =
+      broker.image().config(metadata::ConfigScope::topic, name);
   for (const auto& key : topic_config_table().keys())
     describer.add(key, key.name, sources.of_topic_key(key, overrides), /*read_only=*/false);
   return {};
@@ -113,11 +119,13 @@ const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
   return alias.scale == 1 ? topic_config_table().find(alias.topic_key) : nullptr;
 }
 
-void describe_unknown(const metadata::ClusterImage& image, const std::string& broker, Describer& describer) {
+void describe_unknown(const metadata::ClusterImage& image, const std::string& broker,
+                      Describer& describer) {
   const metadata::ConfigValues& own = image.config(metadata::ConfigScope::broker, broker);
   for (const auto& [key, value] : own) {
     if (!broker_key_has_effect(key).has_value())
-      describer.add_unknown(key, value, broker.empty() ? ConfigSource::all_brokers : ConfigSource::this_broker);
+      describer.add_unknown(key, value,
+                            broker.empty() ? ConfigSource::all_brokers : ConfigSource::this_broker);
   }
   for (const auto& [key, value] : image.config(metadata::ConfigScope::broker, "")) {
     if (!broker_key_has_effect(key).has_value() && !own.contains(key))
@@ -162,10 +170,12 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
 Outcome<> describe_group(Broker& broker, const std::string& name, Describer& describer) {
   if (name.empty()) return ApiError(ErrorCode::invalid_request, "the group id is empty");
   const ConfigSources sources(broker.config(), broker.image());
-  const metadata::ConfigValues& overrides = broker.image().config(metadata::ConfigScope::group, name);
+  const metadata::ConfigValues& overrides =
+      broker.image().config(metadata::ConfigScope::group, name);
   for (const auto& key : group_config_table().keys()) {
     Values values;  // A setting that has no effect has no default.
-    if (key.has_effect) values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
+    if (key.has_effect)
+      values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
     if (const auto own = overrides.find(key.name); own != overrides.end())
       values.insert(values.begin(), {own->first, own->second, ConfigSource::group});
     if (!values.empty()) describer.add(key, key.name, values, /*read_only=*/false);
@@ -179,17 +189,23 @@ Outcome<> describe_loggers(Broker& broker, const std::string& name, Describer& d
   return {};
 }
 
-Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resource, Describer& describer) {
-  if (resource.resource_type == topic_resource) return describe_topic(broker, resource.resource_name, describer);
-  if (resource.resource_type == broker_resource) return describe_broker(broker, resource.resource_name, describer);
-  if (resource.resource_type == group_resource) return describe_group(broker, resource.resource_name, describer);
-  if (resource.resource_type == logger_resource) return describe_loggers(broker, resource.resource_name, describer);
+Outcome<> describe(Broker& broker, const DescribeConfigsRequest::Resource& resource,
+                   Describer& describer) {
+  if (resource.resource_type == topic_resource)
+    return describe_topic(broker, resource.resource_name, describer);
+  if (resource.resource_type == broker_resource)
+    return describe_broker(broker, resource.resource_name, describer);
+  if (resource.resource_type == group_resource)
+    return describe_group(broker, resource.resource_name, describer);
+  if (resource.resource_type == logger_resource)
+    return describe_loggers(broker, resource.resource_name, describer);
   return ApiError(ErrorCode::invalid_request, "unknown kind of resource");
 }
 
 }  // namespace
 
-protocol::DescribeConfigsResponse handle(HandlerContext context, const DescribeConfigsRequest& request) {
+protocol::DescribeConfigsResponse handle(HandlerContext context,
+                                         const DescribeConfigsRequest& request) {
   protocol::DescribeConfigsResponse response;
   // A resource that is named twice is described once, because a description is far larger than a
   // name.

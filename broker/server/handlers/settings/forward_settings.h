@@ -11,8 +11,8 @@
 namespace faultline {
 
 /// The settings that a resource has after the request, as far as they are single values.
-inline metadata::ConfigValues values_after(const metadata::ConfigValues&,
-                                           const protocol::AlterConfigsRequest::Resource& resource) {
+inline metadata::ConfigValues values_after(
+    const metadata::ConfigValues&, const protocol::AlterConfigsRequest::Resource& resource) {
   metadata::ConfigValues values;
   for (const auto& config : resource.configs) {
     if (config.value) values[config.name] = *config.value;
@@ -20,28 +20,33 @@ inline metadata::ConfigValues values_after(const metadata::ConfigValues&,
   return values;
 }
 
-inline metadata::ConfigValues values_after(metadata::ConfigValues values,
-                                           const protocol::IncrementalAlterConfigsRequest::Resource& resource) {
+inline metadata::ConfigValues values_after(
+    metadata::ConfigValues values,
+    const protocol::IncrementalAlterConfigsRequest::Resource& resource) {
   for (const auto& config : resource.configs) {
     const auto operation = static_cast<protocol::ConfigOperation>(config.config_operation);
     if (operation == protocol::ConfigOperation::remove) values.erase(config.name);
-    if (operation == protocol::ConfigOperation::set && config.value) values[config.name] = *config.value;
+    if (operation == protocol::ConfigOperation::set && config.value)
+      values[config.name] = *config.value;
   }
   return values;
 }
 
-/// Requires: the caller may alter all resources of the request, since an error tells which files this machine has.
+/// Requires: the caller may alter all resources of the request, since an error tells which files
+/// this machine has.
 template <class Request>
 client::ResponseTo<Request> forward_settings(HandlerContext context, const Request& request) {
   ListenerTls& tls = context.broker.tls();
   const std::string own_name = std::to_string(context.broker.node_id());
   const auto is_own = [&](const auto& resource) {
-    return static_cast<metadata::ConfigScope>(resource.resource_type) == metadata::ConfigScope::broker &&
+    return static_cast<metadata::ConfigScope>(resource.resource_type) ==
+               metadata::ConfigScope::broker &&
            resource.resource_name == own_name;
   };
   const auto own = std::ranges::find_if(request.resources, is_own);
-  if (own == request.resources.end() ||
-      std::ranges::none_of(own->configs, [](const auto& config) { return is_store_of_listener(config.name); }))
+  if (own == request.resources.end() || std::ranges::none_of(own->configs, [](const auto& config) {
+        return is_store_of_listener(config.name);
+      }))
     return forward(context, request);
 
   if (const Result<> checked = tls.check(values_after(tls.values(), *own)); !checked) {

@@ -16,11 +16,13 @@ bool is_idle_in(const ConfigTable<Config>& table, std::string_view name) {
 
 }  // namespace
 
-void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view resource, std::string_view key) {
+void tell_if_idle(Trace& trace, metadata::ConfigScope scope, std::string_view resource,
+                  std::string_view key) {
   using metadata::ConfigScope;
   const auto tell = [&](std::string_view kind) {
-    trace.emit(setting_without_effect,
-               {{kind, resource.empty() ? "all" : resource}, {"key", key}, {"why", "it is accepted, and has no effect here"}});
+    trace.emit(setting_without_effect, {{kind, resource.empty() ? "all" : resource},
+                                        {"key", key},
+                                        {"why", "it is accepted, and has no effect here"}});
   };
   if (scope == ConfigScope::topic && is_idle_in(topic_config_table(), key)) tell("topic");
   if (scope == ConfigScope::group && is_idle_in(group_config_table(), key)) tell("group");

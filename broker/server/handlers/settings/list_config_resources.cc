@@ -8,7 +8,8 @@
 
 namespace faultline {
 
-protocol::ListConfigResourcesResponse handle(HandlerContext context, const protocol::ListConfigResourcesRequest& request) {
+protocol::ListConfigResourcesResponse handle(HandlerContext context,
+                                             const protocol::ListConfigResourcesRequest& request) {
   constexpr auto topics = static_cast<std::int8_t>(metadata::ConfigScope::topic);
   constexpr auto brokers = static_cast<std::int8_t>(metadata::ConfigScope::broker);
   constexpr auto groups = static_cast<std::int8_t>(metadata::ConfigScope::group);
@@ -20,7 +21,9 @@ protocol::ListConfigResourcesResponse handle(HandlerContext context, const proto
 
   protocol::ListConfigResourcesResponse response;
   for (const std::int8_t type : types) {
-    const auto list = [&](const std::string& name) { response.config_resources.push_back({name, type}); };
+    const auto list = [&](const std::string& name) {
+      response.config_resources.push_back({name, type});
+    };
     if (type == topics) {
       for (const auto& [name, id] : image.topic_ids()) list(name);
     } else if (type == brokers || type == logger_resource) {

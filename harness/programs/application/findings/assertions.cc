@@ -8,7 +8,9 @@ namespace faultline::harness {
 
 void read_assertions(std::string_view lines, Assertions& assertions) {
   constexpr std::size_t text_bytes_max = 300;
-  const auto shown = [](const JsonValue& value) { return value.empty() ? "" : one_line(plain_text_of(value), text_bytes_max); };
+  const auto shown = [](const JsonValue& value) {
+    return value.empty() ? "" : one_line(plain_text_of(value), text_bytes_max);
+  };
 
   for (const std::string_view line : list_items(lines, "\n")) {
     JsonValue json = parse_json(line);
@@ -22,13 +24,15 @@ void read_assertions(std::string_view lines, Assertions& assertions) {
     assertion.must_be_met = stated["must_hit"] == true;
     if (is_reached && (is_true || type != "sometimes")) assertion.is_met = true;
 
-    const bool is_broken = type == "always" ? !is_true : type == "reachability" && !assertion.must_be_met;
+    const bool is_broken =
+        type == "always" ? !is_true : type == "reachability" && !assertion.must_be_met;
     if (!is_reached || !is_broken || assertion.has_failed) continue;
 
     assertion.has_failed = true;
     assertion.details = shown(stated["details"]);
     JsonValue& location = stated["location"];
-    if (location.is_object()) assertion.location = shown(location["file"]) + ":" + shown(location["begin_line"]);
+    if (location.is_object())
+      assertion.location = shown(location["file"]) + ":" + shown(location["begin_line"]);
   }
 }
 

@@ -1,5 +1,5 @@
-// The assertions that a program makes with the Antithesis SDK. Outside of Antithesis, the SDK writes them as JSON lines into the
-// file that $ANTITHESIS_SDK_LOCAL_OUTPUT names. Pure.
+// The assertions that a program makes with the Antithesis SDK. Outside of Antithesis, the SDK
+// writes them as JSON lines into the file that $ANTITHESIS_SDK_LOCAL_OUTPUT names. Pure.
 #pragma once
 
 #include <map>
@@ -17,9 +17,9 @@ inline constexpr std::string_view assertion_unmet_prefix = "assertion_unmet:";
 
 struct Assertion {
   bool must_be_met = false;  // True for Always, Sometimes and Reachable.
-  bool is_met = false;       // The assertion was reached. For a Sometimes, its condition was also true.
-  bool has_failed = false;   // An Always was false, or an Unreachable was reached.
-  std::string location;      // `location` and `details` describe the first failure.
+  bool is_met = false;  // The assertion was reached. For a Sometimes, its condition was also true.
+  bool has_failed = false;  // An Always was false, or an Unreachable was reached.
+  std::string location;     // `location` and `details` describe the first failure.
   std::string details;
 };
 

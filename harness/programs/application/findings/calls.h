@@ -19,12 +19,15 @@ struct WriteAttempt {
 
 /// Returns nullopt unless the record belongs to a server or a command, and the program has written
 /// to some server.
-std::optional<WriteAttempt> last_attempt_at(const Observation& seen, const checkers::OutputRecord& record);
+std::optional<WriteAttempt> last_attempt_at(const Observation& seen,
+                                            const checkers::OutputRecord& record);
 
 // These two functions return nullopt if the requests to the brokers explain what happened to the
 // record.
-std::optional<Explanation> explain_lost_request(const Observation& seen, const checkers::OutputRecord& record);
-std::optional<Explanation> explain_repeated_call(const Observation& seen, const checkers::OutputRecord& record);
+std::optional<Explanation> explain_lost_request(const Observation& seen,
+                                                const checkers::OutputRecord& record);
+std::optional<Explanation> explain_repeated_call(const Observation& seen,
+                                                 const checkers::OutputRecord& record);
 
 /// The result uses the world's clock.
 reports::Operation operation_of(const Observation& seen, const ServerCall& call);

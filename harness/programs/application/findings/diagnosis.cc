@@ -11,8 +11,8 @@
 #include "harness/programs/application/findings/expected_output.h"
 #include "harness/programs/application/findings/mistakes.h"
 #include "harness/programs/application/findings/warnings.h"
-#include "harness/programs/application/kafka/library_errors.h"
 #include "harness/programs/application/kafka/explanation.h"
+#include "harness/programs/application/kafka/library_errors.h"
 #include "harness/programs/application/records/channel.h"
 
 namespace faultline::harness {
@@ -26,29 +26,33 @@ constexpr std::size_t missing_bytes_shown = 200;
 
 // Returns the expected records. With `confirms`, a record is expected once for each process that
 // has confirmed it. A confirmation does not name a topic.
-std::vector<OutputRecord> required_of(const Program& program, const Observation& seen, const Observation& baseline) {
+std::vector<OutputRecord> required_of(const Program& program, const Observation& seen,
+                                      const Observation& baseline) {
   if (program.confirms.empty()) return expected_of(seen, baseline);
   std::vector<OutputRecord> required;
   std::map<std::string_view, const OutputRecord*> known;
   for (const OutputRecord& record : baseline.output) known.emplace(record.id, &record);
   for (const auto& [start, id] : seen.confirmed) {
     const auto found = known.find(id);
-    required.push_back(found == known.end() ? OutputRecord{"", "", id, id}
-                                        : OutputRecord{"", found->second->key, id, found->second->value});
+    required.push_back(found == known.end()
+                           ? OutputRecord{"", "", id, id}
+                           : OutputRecord{"", found->second->key, id, found->second->value});
   }
   return required;
 }
 
 /// For a program with `confirms`, returns the confirmed records that appear after a later record
 /// with the same key. A record that was confirmed only after a restart has no ordering guarantee.
-std::vector<std::size_t> confirmed_out_of_order(const Observation& seen, const Observation& baseline) {
+std::vector<std::size_t> confirmed_out_of_order(const Observation& seen,
+                                                const Observation& baseline) {
   std::set<std::string_view> ids;
   for (const auto& [start, id] : seen.confirmed) {
     if (start == seen.confirmed.begin()->first) ids.insert(id);
   }
   std::vector<OutputRecord> in_order = baseline.output;
   std::erase_if(in_order, [&](const OutputRecord& record) { return !ids.contains(record.id); });
-  return compare_output({Guarantee::at_least_once, true, in_order, in_order}, seen.output).reordered;
+  return compare_output({Guarantee::at_least_once, true, in_order, in_order}, seen.output)
+      .reordered;
 }
 
 class GuaranteeChecker {
@@ -71,7 +75,8 @@ class GuaranteeChecker {
       operations.push_back(std::move(operation));
     };
 
-    for (const Exchange& exchange : seen_.wire.exchanges) add(&exchange, operation_of(seen_, exchange));
+    for (const Exchange& exchange : seen_.wire.exchanges)
+      add(&exchange, operation_of(seen_, exchange));
     for (const ServerCall& call : seen_.calls) {
       if (!call.is_idle || !call.error.empty()) add(&call, operation_of(seen_, call));
     }
@@ -91,11 +96,13 @@ class GuaranteeChecker {
         {"records_owed", "records expected", required_.size()},
         {"records_lost", "lost", difference_.lost.size()},
         {"records_duplicated", "duplicated", difference_.duplicated.size()},
-        {"records_wrong", "wrong", difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
+        {"records_wrong", "wrong",
+         difference_.wrong_last.size() + (is_exactly_once() ? difference_.unexpected.size() : 0)},
         {"records_reordered", "reordered", difference_.reordered.size()},
         {"program_starts", "starts of the program", seen_.starts.size()}};
     for (const Metric& metric : metrics) count(metric);
-    if (seen_.excuses.dead_letters > 0) count({"dead_letters", "dead letters", seen_.excuses.dead_letters});
+    if (seen_.excuses.dead_letters > 0)
+      count({"dead_letters", "dead letters", seen_.excuses.dead_letters});
     if (seen_.excuses.unconfirmed > 0 && !program_.reads.empty())
       count({"requests_failed", "failed requests", seen_.excuses.unconfirmed});
 
@@ -103,13 +110,15 @@ class GuaranteeChecker {
       count({std::string(unavoidable_standstill_metric), "stopped by librdkafka's issue 5586", 1});
 
     for (const FoundWarning& found : find_warnings(evidence_)) {
-      count({metric_id_of(found.warning), fmt::format("with the warning {}", name_of(found.warning)), 1});
+      count({metric_id_of(found.warning),
+             fmt::format("with the warning {}", name_of(found.warning)), 1});
       const std::string_view rule = warning_infos()[static_cast<std::size_t>(found.warning)].rule;
       if (is_failure(program_, found.warning)) report(rule, found.impact, found.cause);
     }
 
     if (has_failed_ && is_one_of_several_)
-      count({std::string(failed_application_prefix) + program_.name, "failed in " + program_.name, 1});
+      count({std::string(failed_application_prefix) + program_.name, "failed in " + program_.name,
+             1});
     return has_failed_;
   }
 
@@ -118,13 +127,16 @@ class GuaranteeChecker {
 
   bool is_broker_suspected() const { return program_.suspect == Suspect::broker; }
 
-  Explanation explained(const OutputRecord& record, const Explanation& as_mistake_of_program) const {
-    return is_broker_suspected() ? responses_to(seen_, record) : with_remedy_for(record, as_mistake_of_program);
+  Explanation explained(const OutputRecord& record,
+                        const Explanation& as_mistake_of_program) const {
+    return is_broker_suspected() ? responses_to(seen_, record)
+                                 : with_remedy_for(record, as_mistake_of_program);
   }
 
   std::string share_of(const std::vector<std::size_t>& indexes) const {
     if (program_.guarantee == Guarantee::last_value) return counted(std::ssize(indexes), "key");
-    return fmt::format("{} of {} {}records", indexes.size(), required_.size(), program_.confirms.empty() ? "" : "confirmed ");
+    return fmt::format("{} of {} {}records", indexes.size(), required_.size(),
+                       program_.confirms.empty() ? "" : "confirmed ");
   }
 
   /// If a program reads aborted records, its extra output depends on how many aborted records were
@@ -145,19 +157,23 @@ class GuaranteeChecker {
     check_surplus();
     if (difference_.reordered.empty()) return;
     const OutputRecord& late = seen_.output[difference_.reordered.front()];
-    report(program_rules::reordered, share_of(difference_.reordered) + " came after later records of their keys",
+    report(program_rules::reordered,
+           share_of(difference_.reordered) + " came after later records of their keys",
            explained(late, explain_disorder(seen_, late)));
   }
 
   void report_stall() {
     const Standstill& longest = seen_.longest_standstill;
     if (!evidence_.has_stalled)
-      return report(program_rules::stalled, standstill_text(longest), explain_standstill(seen_, longest));
+      return report(program_rules::stalled, standstill_text(longest),
+                    explain_standstill(seen_, longest));
 
-    std::string impact = standstill_text({evidence_.last_progress, evidence_.settled_at - evidence_.last_progress});
+    std::string impact =
+        standstill_text({evidence_.last_progress, evidence_.settled_at - evidence_.last_progress});
     if (!difference_.lost.empty()) impact += ", and has not written " + share_of(difference_.lost);
     report(program_rules::stalled, impact,
-           is_broker_suspected() ? last_responses(seen_) : explain_stall(seen_, evidence_.last_progress));
+           is_broker_suspected() ? last_responses(seen_)
+                                 : explain_stall(seen_, evidence_.last_progress));
   }
 
   /// If the offset of a record's input is not committed, the record is late rather than lost. The
@@ -165,14 +181,19 @@ class GuaranteeChecker {
   void set_late_records_aside() {
     difference_.lost.resize(std::min(difference_.lost.size(), records_examined_max));
     const bool has_sources = program_.guarantee != Guarantee::last_value;
-    std::erase_if(difference_.lost, [&](std::size_t index) { return !has_sources || !is_input_committed(seen_, required_[index]); });
+    std::erase_if(difference_.lost, [&](std::size_t index) {
+      return !has_sources || !is_input_committed(seen_, required_[index]);
+    });
     difference_.wrong_last.clear();
   }
 
   void add_missing(const std::vector<OutputRecord>& lost) {
-    for (const OutputRecord& record : std::span(lost).first(std::min(lost.size(), missing_records_shown))) {
-      const std::string topic = record.topic.empty() ? channels_text(program_.writes) : record.topic;
-      const std::string key = record.key.empty() ? "none" : quoted_bytes(record.key, missing_bytes_shown);
+    for (const OutputRecord& record :
+         std::span(lost).first(std::min(lost.size(), missing_records_shown))) {
+      const std::string topic =
+          record.topic.empty() ? channels_text(program_.writes) : record.topic;
+      const std::string key =
+          record.key.empty() ? "none" : quoted_bytes(record.key, missing_bytes_shown);
       run_.result.missing.push_back({topic, key, quoted_bytes(record.value, missing_bytes_shown)});
     }
   }
@@ -181,18 +202,26 @@ class GuaranteeChecker {
   std::optional<Explanation> explain_change(const OutputRecord& missing) const {
     for (const std::size_t index : difference_.unexpected) {
       const OutputRecord& other = seen_.output[index];
-      if (other.topic != missing.topic || other.topic.empty() || other.inputs.empty() || other.inputs != missing.inputs) continue;
+      if (other.topic != missing.topic || other.topic.empty() || other.inputs.empty() ||
+          other.inputs != missing.inputs)
+        continue;
       return Explanation{
-          fmt::format("the output has {} instead of {}. Only if that difference does not matter, select the relevant part with --id",
-                      quoted_bytes(other.id, missing_bytes_shown), quoted_bytes(missing.id, missing_bytes_shown))};
+          fmt::format("the output has {} instead of {}. Only if that difference does not matter, "
+                      "select the relevant part with --id",
+                      quoted_bytes(other.id, missing_bytes_shown),
+                      quoted_bytes(missing.id, missing_bytes_shown))};
     }
 
     const auto has_new_key = [&](const OutputRecord& one) {
-      return one.topic == missing.topic && std::ranges::count(required_, one.key, &OutputRecord::key) == 0;
+      return one.topic == missing.topic &&
+             std::ranges::count(required_, one.key, &OutputRecord::key) == 0;
     };
-    const bool is_row = program_.guarantee == Guarantee::last_value && !is_topic(missing.topic) && !missing.topic.empty();
+    const bool is_row = program_.guarantee == Guarantee::last_value && !is_topic(missing.topic) &&
+                        !missing.topic.empty();
     if (!is_row || std::ranges::none_of(seen_.output, has_new_key)) return std::nullopt;
-    return Explanation{"the output has other keys instead. The first column is the key, so it must not be a generated number"};
+    return Explanation{
+        "the output has other keys instead. The first column is the key, so it must not be a "
+        "generated number"};
   }
 
   void check_completeness() {
@@ -203,27 +232,35 @@ class GuaranteeChecker {
       Explanation explanation = explain_loss(seen_, lost);
       // Unexpected printed lines are often just log messages. But unexpected records in a topic may
       // be the missing records in another form.
-      const auto is_of_topic = [&](std::size_t index) { return !seen_.output[index].topic.empty(); };
-      if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic); other != difference_.unexpected.end()) {
+      const auto is_of_topic = [&](std::size_t index) {
+        return !seen_.output[index].topic.empty();
+      };
+      if (const auto other = std::ranges::find_if(difference_.unexpected, is_of_topic);
+          other != difference_.unexpected.end()) {
         explanation = {fmt::format(
-            "it wrote others instead, such as {}. If those are the same records, select their identifying part with --id. "
-            "If they are sums, use --guarantee last-value",
+            "it wrote others instead, such as {}. If those are the same records, select their "
+            "identifying part with --id. If they are sums, use --guarantee last-value",
             quoted_bytes(seen_.output[*other].id))};
       }
       if (std::optional<Explanation> changed = explain_change(lost.front())) explanation = *changed;
 
-      const std::string outputs =
-          program_.confirms.empty() ? outputs_text(required_, difference_.lost) : channels_text(program_.writes);
-      report(program_rules::lost, fmt::format("{} never reached {}", share_of(difference_.lost), outputs),
+      const std::string outputs = program_.confirms.empty()
+                                      ? outputs_text(required_, difference_.lost)
+                                      : channels_text(program_.writes);
+      report(program_rules::lost,
+             fmt::format("{} never reached {}", share_of(difference_.lost), outputs),
              explained(lost.front(), explanation));
     }
     if (difference_.wrong_last.empty()) return;
     const OutputRecord& wrong = seen_.output[difference_.wrong_last.front()];
-    const auto has_its_key = [&](const OutputRecord& one) { return one.topic == wrong.topic && one.key == wrong.key; };
+    const auto has_its_key = [&](const OutputRecord& one) {
+      return one.topic == wrong.topic && one.key == wrong.key;
+    };
     const OutputRecord& right = *std::find_if(required_.rbegin(), required_.rend(), has_its_key);
     report(program_rules::wrong_value,
-           fmt::format("{} ended with a wrong value, such as {} with {} instead of {}", share_of(difference_.wrong_last),
-                       quoted_bytes(wrong.key), quoted_bytes(wrong.id), quoted_bytes(right.id)),
+           fmt::format("{} ended with a wrong value, such as {} with {} instead of {}",
+                       share_of(difference_.wrong_last), quoted_bytes(wrong.key),
+                       quoted_bytes(wrong.id), quoted_bytes(right.id)),
            explained(wrong, explain_repetition(seen_)));
   }
 
@@ -248,9 +285,11 @@ class GuaranteeChecker {
     for (const auto& [message, assertion] : seen_.assertions) {
       const std::string prefix(assertion.is_met ? assertion_met_prefix : assertion_unmet_prefix);
       if (assertion.must_be_met)
-        count({prefix + message, fmt::format("{} '{}'", assertion.is_met ? "met" : "did not meet", message), 1});
+        count({prefix + message,
+               fmt::format("{} '{}'", assertion.is_met ? "met" : "did not meet", message), 1});
       if (assertion.has_failed)
-        report(program_rules::assertion_failed, fmt::format("the assertion '{}' failed at {}", message, assertion.location),
+        report(program_rules::assertion_failed,
+               fmt::format("the assertion '{}' failed at {}", message, assertion.location),
                {assertion.details});
     }
   }
@@ -262,7 +301,8 @@ class GuaranteeChecker {
     known->count += metric.count;
   }
 
-  static std::string outputs_text(const std::vector<OutputRecord>& records, const std::vector<std::size_t>& indices) {
+  static std::string outputs_text(const std::vector<OutputRecord>& records,
+                                  const std::vector<std::size_t>& indices) {
     std::set<std::string> outputs;
     for (const std::size_t index : indices) outputs.insert(records[index].topic);
     return channels_text({outputs.begin(), outputs.end()});
@@ -271,15 +311,17 @@ class GuaranteeChecker {
   /// A Kafka transaction does not cover a database or a peer.
   static Explanation with_remedy_for(const OutputRecord& record, Explanation explanation) {
     const bool is_of_server = !record.topic.empty() && !is_topic(record.topic);
-    if (is_of_server && explanation.mistake == mistakes::no_transaction.id) explanation.mistake = mistakes::write_not_idempotent.id;
+    if (is_of_server && explanation.mistake == mistakes::no_transaction.id)
+      explanation.mistake = mistakes::write_not_idempotent.id;
     return explanation;
   }
 
   void report(std::string_view rule, const std::string& impact, const Explanation& explanation) {
     const std::string where = is_one_of_several_ ? "in " + program_.name + ", " : "";
-    checkers::Finding finding{.anomaly = std::string(rule),
-                              .sentence = where + impact + (explanation.text.empty() ? "" : ": " + explanation.text),
-                              .variant = std::string(explanation.mistake)};
+    checkers::Finding finding{
+        .anomaly = std::string(rule),
+        .sentence = where + impact + (explanation.text.empty() ? "" : ": " + explanation.text),
+        .variant = std::string(explanation.mistake)};
 
     std::set<std::uint32_t> witness;
     for (const Exchange* exchange : explanation.witness) witness.insert(operation_of_.at(exchange));
@@ -309,26 +351,42 @@ std::span<const checkers::Rule> program_rules::all() {
   using enum checkers::Severity;
   constexpr std::string_view source = "docs/applications/reference.md";
   static constexpr checkers::Rule rules[] = {
-      {not_run, internal, "program", "the program can be started, and does only what can be simulated", source},
-      {lost, safety, "program", "under faults the program writes every record that it writes without them", source},
-      {wrong_value, safety, "program", "under faults each key ends with the same value as without faults", source},
-      {duplicated, safety, "program", "under faults the program writes no record more often than without them", source},
-      {unexpected, safety, "program", "under faults the program writes no record that it does not write without them", source},
-      {reordered, safety, "program", "under faults the records of a key come in the order that they have without them", source},
-      {assertion_failed, safety, "program", "each assertion that the program makes with the Antithesis SDK holds", source},
-      {from_aborted, safety, "program", "the program writes nothing for the records of an aborted transaction", source},
-      {rewound, safety, "program", "the program neither fetches nor commits an offset below the committed one", source},
-      {send_failed, safety, "program", "the program repeats each send until the cluster has acknowledged it", source},
+      {not_run, internal, "program",
+       "the program can be started, and does only what can be simulated", source},
+      {lost, safety, "program",
+       "under faults the program writes every record that it writes without them", source},
+      {wrong_value, safety, "program",
+       "under faults each key ends with the same value as without faults", source},
+      {duplicated, safety, "program",
+       "under faults the program writes no record more often than without them", source},
+      {unexpected, safety, "program",
+       "under faults the program writes no record that it does not write without them", source},
+      {reordered, safety, "program",
+       "under faults the records of a key come in the order that they have without them", source},
+      {assertion_failed, safety, "program",
+       "each assertion that the program makes with the Antithesis SDK holds", source},
+      {from_aborted, safety, "program",
+       "the program writes nothing for the records of an aborted transaction", source},
+      {rewound, safety, "program",
+       "the program neither fetches nor commits an offset below the committed one", source},
+      {send_failed, safety, "program",
+       "the program repeats each send until the cluster has acknowledged it", source},
       {crashed, safety, "program", "the program does not exit with an error", source},
-      {stalled, liveness, "program", "while the cluster can serve, the program makes progress within its client's timeouts", source},
-      {standstill, liveness, "program", "while the cluster can serve, the program makes progress within a session timeout plus a request timeout",
+      {stalled, liveness, "program",
+       "while the cluster can serve, the program makes progress within its client's timeouts",
+       source},
+      {standstill, liveness, "program",
+       "while the cluster can serve, the program makes progress within a session timeout plus a "
+       "request timeout",
        source},
       {hung, liveness, "program", "the program ends within 30 s of SIGTERM", source},
-      {commits_stopped, liveness, "program", "the program commits the input that it has processed", source}};
+      {commits_stopped, liveness, "program", "the program commits the input that it has processed",
+       source}};
   return rules;
 }
 
-checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline) {
+checkers::OutputDifference difference_of(const Program& program, const Observation& seen,
+                                         const Observation& baseline) {
   if (program.confirms.empty()) return compare_with_baseline(program, seen, baseline);
   // A restarted producer begins again with its first record, so each process may write each record.
   std::vector<OutputRecord> written;
@@ -341,13 +399,15 @@ checkers::OutputDifference difference_of(const Program& program, const Observati
     written.push_back({"", "", record.id});
     copies.try_emplace(record.id, most_copies);
   }
-  const std::size_t instances = std::min(seen.starts.size(), static_cast<std::size_t>(program.count));
+  const std::size_t instances =
+      std::min(seen.starts.size(), static_cast<std::size_t>(program.count));
   const std::size_t restarts = program.reads.empty() ? seen.starts.size() - instances : 0;
   std::vector<OutputRecord> permitted;
-  for (const auto& [id, count] : copies) permitted.insert(permitted.end(), count * (1 + restarts), {"", "", std::string(id)});
+  for (const auto& [id, count] : copies)
+    permitted.insert(permitted.end(), count * (1 + restarts), {"", "", std::string(id)});
 
-  checkers::OutputDifference difference =
-      compare_output({program.guarantee, false, required_of(program, seen, baseline), permitted}, written);
+  checkers::OutputDifference difference = compare_output(
+      {program.guarantee, false, required_of(program, seen, baseline), permitted}, written);
   if (program.ordered) difference.reordered = confirmed_out_of_order(seen, baseline);
   return difference;
 }
@@ -359,7 +419,8 @@ bool ProgramEvidence::is_stall() const {
 
 std::string standstill_text(const Standstill& standstill) {
   const Duration length = std::chrono::round<std::chrono::seconds>(standstill.length);
-  return fmt::format("the program made no progress for {}, although the cluster could serve", in_seconds(length));
+  return fmt::format("the program made no progress for {}, although the cluster could serve",
+                     in_seconds(length));
 }
 
 void check_applications(Run& run, std::span<const ProgramEvidence> applications) {

@@ -33,7 +33,8 @@ inline constexpr std::string_view send_failed = "send-failed";
 inline constexpr std::string_view from_aborted = "output-from-aborted";
 
 inline constexpr checkers::RuleSet runs{"runs of a program", {not_run, stalled, assertion_failed}};
-inline constexpr checkers::RuleSet output{"records expected from a program", {lost, wrong_value, duplicated, unexpected, reordered}};
+inline constexpr checkers::RuleSet output{"records expected from a program",
+                                          {lost, wrong_value, duplicated, unexpected, reordered}};
 
 std::span<const checkers::Rule> all();
 }  // namespace program_rules
@@ -65,7 +66,8 @@ struct ProgramEvidence {
 /// Returns text such as "the program made no progress for 390 s, although the cluster could serve".
 std::string standstill_text(const Standstill& standstill);
 
-checkers::OutputDifference difference_of(const Program& program, const Observation& seen, const Observation& baseline);
+checkers::OutputDifference difference_of(const Program& program, const Observation& seen,
+                                         const Observation& baseline);
 
 /// Reports the findings of the first application that has any, because later applications only pass
 /// its failure on. Also fills in the operations and the counters of the run's result.

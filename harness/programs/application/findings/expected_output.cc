@@ -15,7 +15,8 @@ OutputNames names_in(const std::vector<checkers::OutputRecord>& records) {
 
 }  // namespace
 
-std::set<std::size_t> without_those_written(std::set<std::size_t> inputs, std::span<const ComparedRuns> applications) {
+std::set<std::size_t> without_those_written(std::set<std::size_t> inputs,
+                                            std::span<const ComparedRuns> applications) {
   for (const auto& [seen, baseline] : applications) {
     if (inputs.empty()) break;
 
@@ -36,9 +37,11 @@ Excuses excuses_in(std::span<const ComparedRuns> applications, std::set<std::siz
     OutputNames dead_letters;
 
     for (const checkers::OutputRecord& record : seen.output) {
-      if (!baseline.dead_letter.contains(record.topic) || usual.contains({record.topic, record.id})) continue;
+      if (!baseline.dead_letter.contains(record.topic) || usual.contains({record.topic, record.id}))
+        continue;
       excuses.inputs.insert(record.inputs.begin(), record.inputs.end());
-      if (dead_letters.emplace(record.topic, record.id).second && record.inputs.empty()) ++excuses.dead_letters_without_id;
+      if (dead_letters.emplace(record.topic, record.id).second && record.inputs.empty())
+        ++excuses.dead_letters_without_id;
     }
     excuses.dead_letters += dead_letters.size();
   }
@@ -48,24 +51,28 @@ Excuses excuses_in(std::span<const ComparedRuns> applications, std::set<std::siz
   return excuses;
 }
 
-std::vector<checkers::OutputRecord> expected_of(const Observation& seen, const Observation& baseline) {
+std::vector<checkers::OutputRecord> expected_of(const Observation& seen,
+                                                const Observation& baseline) {
   const Excuses& excuses = seen.excuses;
   if (excuses == Excuses()) return baseline.output;
 
   // A request without an id may be a whole script, which can produce any number of records.
   const auto has_id = [&](std::size_t input) { return seen.identity.input_ids().has_id(input); };
-  const std::size_t without_id_max =
-      std::ranges::all_of(excuses.inputs, has_id) ? excuses.dead_letters + excuses.unconfirmed : SIZE_MAX;
+  const std::size_t without_id_max = std::ranges::all_of(excuses.inputs, has_id)
+                                         ? excuses.dead_letters + excuses.unconfirmed
+                                         : SIZE_MAX;
 
   // Records without an id are matched by count.
   const OutputNames written = names_in(seen.output);
   std::map<std::string_view, std::size_t> without_id;
   std::set<std::size_t> inputs = excuses.inputs;
   const auto is_excused = [&](const checkers::OutputRecord& record) {
-    if (std::ranges::any_of(record.inputs, [&](std::size_t one) { return inputs.contains(one); })) return true;
+    if (std::ranges::any_of(record.inputs, [&](std::size_t one) { return inputs.contains(one); }))
+      return true;
     if (written.contains({record.topic, record.id})) return false;
     if (record.inputs.empty()) return without_id[record.topic]++ < without_id_max;
-    return inputs.size() < excuses.inputs.size() + excuses.dead_letters_without_id && inputs.insert(record.inputs.front()).second;
+    return inputs.size() < excuses.inputs.size() + excuses.dead_letters_without_id &&
+           inputs.insert(record.inputs.front()).second;
   };
 
   std::vector<checkers::OutputRecord> expected;
@@ -75,7 +82,8 @@ std::vector<checkers::OutputRecord> expected_of(const Observation& seen, const O
   return expected;
 }
 
-checkers::OutputDifference compare_with_baseline(const Program& program, const Observation& seen, const Observation& baseline) {
+checkers::OutputDifference compare_with_baseline(const Program& program, const Observation& seen,
+                                                 const Observation& baseline) {
   const std::vector<checkers::OutputRecord> expected = expected_of(seen, baseline);
   checkers::OutputDifference difference =
       compare_output({program.guarantee, program.ordered, expected, baseline.output}, seen.output);
@@ -84,9 +92,13 @@ checkers::OutputDifference compare_with_baseline(const Program& program, const O
   if (seen.excuses.unconfirmed > 0) difference.wrong_last.clear();
 
   // A request that has failed may leave a row in another state.
-  const auto is_dead_letter = [&](std::size_t index) { return baseline.dead_letter.contains(seen.output[index].topic); };
+  const auto is_dead_letter = [&](std::size_t index) {
+    return baseline.dead_letter.contains(seen.output[index].topic);
+  };
   const auto is_of_excused_input = [&](std::size_t index) {
-    return std::ranges::any_of(seen.output[index].inputs, [&](std::size_t input) { return seen.excuses.inputs.contains(input); });
+    return std::ranges::any_of(seen.output[index].inputs, [&](std::size_t input) {
+      return seen.excuses.inputs.contains(input);
+    });
   };
   std::erase_if(difference.duplicated, is_dead_letter);
   std::erase_if(difference.unexpected, is_dead_letter);

@@ -17,16 +17,19 @@ struct ComparedRuns {
 };
 
 /// Returns: the inputs that have reached no output.
-std::set<std::size_t> without_those_written(std::set<std::size_t> inputs, std::span<const ComparedRuns> applications);
+std::set<std::size_t> without_those_written(std::set<std::size_t> inputs,
+                                            std::span<const ComparedRuns> applications);
 
 /// `unconfirmed` holds the requests that did not succeed and have reached no output.
 Excuses excuses_in(std::span<const ComparedRuns> applications, std::set<std::size_t> unconfirmed);
 
 /// Returns the baseline's output, except the records that `seen.excuses` covers.
-std::vector<checkers::OutputRecord> expected_of(const Observation& seen, const Observation& baseline);
+std::vector<checkers::OutputRecord> expected_of(const Observation& seen,
+                                                const Observation& baseline);
 
 /// The lost records in the result are indices into expected_of(). An extra dead letter is neither a
 /// duplicate nor unexpected.
-checkers::OutputDifference compare_with_baseline(const Program& program, const Observation& seen, const Observation& baseline);
+checkers::OutputDifference compare_with_baseline(const Program& program, const Observation& seen,
+                                                 const Observation& baseline);
 
 }  // namespace faultline::harness

@@ -16,18 +16,25 @@ namespace faultline::harness {
 namespace {
 
 constexpr WarningInfo all_warnings[] = {
-    {Warning::crash, program_rules::crashed, "the program exited with an error, and was started again"},
-    {Warning::rewind, program_rules::rewound, "it read again what was committed, or its committed offset went back"},
-    {Warning::standstill, program_rules::standstill, "it made no progress for minutes, although the cluster could serve"},
+    {Warning::crash, program_rules::crashed,
+     "the program exited with an error, and was started again"},
+    {Warning::rewind, program_rules::rewound,
+     "it read again what was committed, or its committed offset went back"},
+    {Warning::standstill, program_rules::standstill,
+     "it made no progress for minutes, although the cluster could serve"},
     {Warning::hang, program_rules::hung, "it had not ended 30 s after SIGTERM"},
-    {Warning::stopped_commits, program_rules::commits_stopped, "it wrote all its output, but did not commit its last input"},
-    {Warning::failed_sends, program_rules::send_failed, "it gave up records that the cluster had not acknowledged"},
-    {Warning::aborted_input, program_rules::from_aborted, "it processed records of aborted transactions"},
+    {Warning::stopped_commits, program_rules::commits_stopped,
+     "it wrote all its output, but did not commit its last input"},
+    {Warning::failed_sends, program_rules::send_failed,
+     "it gave up records that the cluster had not acknowledged"},
+    {Warning::aborted_input, program_rules::from_aborted,
+     "it processed records of aborted transactions"},
 };
 
 class WarningFinder {
  public:
-  explicit WarningFinder(const ProgramEvidence& evidence) : evidence_(evidence), seen_(evidence.seen) {}
+  explicit WarningFinder(const ProgramEvidence& evidence)
+      : evidence_(evidence), seen_(evidence.seen) {}
 
   std::vector<FoundWarning> find() && {
     find_crash();
@@ -57,13 +64,15 @@ class WarningFinder {
     found_.push_back({Warning::rewind,
                       "the program went back in " + rewind.partition,
                       {fmt::format("it {} offset {} after offset {} was committed",
-                                   rewind.is_commit ? "committed" : "fetched from", rewind.offset, rewind.committed)}});
+                                   rewind.is_commit ? "committed" : "fetched from", rewind.offset,
+                                   rewind.committed)}});
   }
 
   void find_standstill() {
     const Standstill& longest = seen_.longest_standstill;
     if (longest.length < evidence_.limits.standstill || evidence_.is_stall()) return;
-    const Explanation cause = find_unavoidable_standstill(seen_).value_or(explain_standstill(seen_, longest));
+    const Explanation cause =
+        find_unavoidable_standstill(seen_).value_or(explain_standstill(seen_, longest));
     found_.push_back({Warning::standstill, standstill_text(longest), cause});
   }
 
@@ -72,12 +81,14 @@ class WarningFinder {
       return start.has_hung && !seen_.disrupted_stops.contains(*start.terminated);
     });
     if (hung == seen_.starts.end()) return;
-    found_.push_back(
-        {Warning::hang, "the program did not end after SIGTERM", {"it was killed 30 s later" + last_line_of(*hung)}});
+    found_.push_back({Warning::hang,
+                      "the program did not end after SIGTERM",
+                      {"it was killed 30 s later" + last_line_of(*hung)}});
   }
 
   void find_stopped_commits() {
-    const bool is_uncommitted = evidence_.baseline.has_committed_input && !evidence_.has_consumed_input;
+    const bool is_uncommitted =
+        evidence_.baseline.has_committed_input && !evidence_.has_consumed_input;
     if (!is_uncommitted || evidence_.has_stalled || evidence_.program.reads.empty()) return;
 
     for (const auto& [partition, end] : seen_.input_ends) {
@@ -85,12 +96,14 @@ class WarningFinder {
       if (committed >= end || !seen_.wire.has_fetched_from(partition)) continue;
       found_.push_back({Warning::stopped_commits,
                         "the program has stopped committing",
-                        {fmt::format("its offset of {} stays at {}, and its input ends at {}", partition, committed, end)}});
+                        {fmt::format("its offset of {} stays at {}, and its input ends at {}",
+                                     partition, committed, end)}});
       return;
     }
   }
 
-  // A process that a fault has ended could not finish its sends. A running process may still wait for a response.
+  // A process that a fault has ended could not finish its sends. A running process may still wait
+  // for a response.
   bool has_given_up(const FailedSend& send) const {
     const ProgramStart& start = seen_.starts[send.exchange->start];
     if (start.ended) return start.exit && !start.terminated;
@@ -103,13 +116,15 @@ class WarningFinder {
     if (failed.empty()) return find_unconfirmed();
 
     const FailedSend& first = failed.front();
-    const std::string response = first.exchange->responded ? std::string(to_string(first.batch->error)) : "no response";
-    const Explanation as_seen{fmt::format("it sent {} to {}, got {}, and never sent it again", quoted_bytes(first.record->id),
-                                    first.batch->partition, response),
-                        {},
-                        {first.exchange}};
-    found_.push_back(
-        {Warning::failed_sends, counted(std::ssize(failed), "send") + " failed", find_library_error(seen_).value_or(as_seen)});
+    const std::string response =
+        first.exchange->responded ? std::string(to_string(first.batch->error)) : "no response";
+    const Explanation as_seen{
+        fmt::format("it sent {} to {}, got {}, and never sent it again",
+                    quoted_bytes(first.record->id), first.batch->partition, response),
+        {},
+        {first.exchange}};
+    found_.push_back({Warning::failed_sends, counted(std::ssize(failed), "send") + " failed",
+                      find_library_error(seen_).value_or(as_seen)});
   }
 
   // A send that times out in the client's queue never reaches the wire.
@@ -129,12 +144,17 @@ class WarningFinder {
     const std::vector<checkers::OutputRecord>& surplus = evidence_.baseline.output_from_aborted;
     if (surplus.empty()) return;
 
-    const std::string example = "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
-    Explanation cause{example + ", because it fetches with isolation.level=read_uncommitted", mistakes::read_uncommitted.id};
+    const std::string example =
+        "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
+    Explanation cause{example + ", because it fetches with isolation.level=read_uncommitted",
+                      mistakes::read_uncommitted.id};
     if (!seen_.wire.reads_uncommitted)
-      cause = {example + ". It asks for read_committed, so " + seen_.wire.library_text() + " should have dropped that input",
+      cause = {example + ". It asks for read_committed, so " + seen_.wire.library_text() +
+                   " should have dropped that input",
                mistakes::aborted_delivered.id};
-    found_.push_back({Warning::aborted_input, counted(std::ssize(surplus), "record") + " came from aborted transactions", cause});
+    found_.push_back({Warning::aborted_input,
+                      counted(std::ssize(surplus), "record") + " came from aborted transactions",
+                      cause});
   }
 
   const ProgramEvidence& evidence_;
@@ -149,14 +169,18 @@ std::span<const WarningInfo> warning_infos() { return all_warnings; }
 std::string metric_id_of(Warning warning) { return "warning_" + std::string(name_of(warning)); }
 
 bool is_failure(const Program& program, Warning warning) {
-  const bool breaks_guarantee = warning == Warning::aborted_input && program.guarantee != checkers::Guarantee::at_least_once;
+  const bool breaks_guarantee =
+      warning == Warning::aborted_input && program.guarantee != checkers::Guarantee::at_least_once;
   return breaks_guarantee || std::ranges::count(program.fail_on, warning) > 0;
 }
 
-std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence) { return WarningFinder(evidence).find(); }
+std::vector<FoundWarning> find_warnings(const ProgramEvidence& evidence) {
+  return WarningFinder(evidence).find();
+}
 
 std::vector<FailedSend> unacknowledged_sends(const Observation& seen) {
-  using Key = std::tuple<std::size_t, std::string_view, std::string_view>;  // The key consists of the process start, the topic and the record id.
+  // The key consists of the process start, the topic and the record id.
+  using Key = std::tuple<std::size_t, std::string_view, std::string_view>;
   std::map<Key, FailedSend> failed;
   std::set<Key> acknowledged;
   for (const Exchange& exchange : seen.wire.exchanges) {
@@ -164,7 +188,8 @@ std::vector<FailedSend> unacknowledged_sends(const Observation& seen) {
       for (const checkers::OutputRecord& record : batch.records) {
         const Key key{exchange.start, record.topic, record.id};
         if (exchange.has_acknowledged(batch)) acknowledged.insert(key);
-        if (!exchange.has_acknowledged(batch)) failed.insert_or_assign(key, FailedSend{&exchange, &batch, &record});
+        if (!exchange.has_acknowledged(batch))
+          failed.insert_or_assign(key, FailedSend{&exchange, &batch, &record});
       }
     }
   }
@@ -173,7 +198,9 @@ std::vector<FailedSend> unacknowledged_sends(const Observation& seen) {
   for (const auto& [key, send] : failed) {
     if (!acknowledged.contains(key)) sends.push_back(send);
   }
-  std::ranges::sort(sends, {}, [](const FailedSend& send) { return std::tie(send.exchange->sent, send.record->id); });
+  std::ranges::sort(sends, {}, [](const FailedSend& send) {
+    return std::tie(send.exchange->sent, send.record->id);
+  });
   return sends;
 }
 

@@ -15,8 +15,10 @@ constexpr Duration kafka_cut_off_time = 20s;
 constexpr Duration no_leader_time = 60s;
 // A broker stays down until a program that waits for it counts as stalled, but at most this long.
 constexpr Duration broker_away_max = 10min;
-constexpr Duration failover_time = 60s;  // This time includes the progress that the program may still make on other brokers.
-constexpr std::int64_t endless_records_max = output_records_max / 5;  // An endless producer may write this many records during one fault.
+// This time includes the progress that the program may still make on other brokers.
+constexpr Duration failover_time = 60s;
+// An endless producer may write this many records during one fault.
+constexpr std::int64_t endless_records_max = output_records_max / 5;
 
 class BrokerFormMaker : private FaultMaker {
  public:
@@ -47,8 +49,10 @@ class BrokerFormMaker : private FaultMaker {
   Duration within_output_limit(Duration length) const {
     const Observation& baseline = setting_.baseline;
     if (!baseline.is_endless || baseline.output.empty()) return length;
-    const Duration time_per_record = (baseline.last_output() - baseline.began) / std::ssize(baseline.output);
-    return std::min<Duration>(length, std::chrono::ceil<std::chrono::seconds>(time_per_record * endless_records_max));
+    const Duration time_per_record =
+        (baseline.last_output() - baseline.began) / std::ssize(baseline.output);
+    return std::min<Duration>(
+        length, std::chrono::ceil<std::chrono::seconds>(time_per_record * endless_records_max));
   }
 
   FaultSpec partition(std::string_view node, std::string_view peer, Duration length) const {
@@ -63,7 +67,8 @@ class BrokerFormMaker : private FaultMaker {
   std::vector<FaultForm> cut_offs() const {
     const Duration length = is_like_kafka(setting_.fault_free) ? kafka_cut_off_time : cut_off_time;
     const FaultSpec cut_off = partition(subject, "all brokers", length);
-    const bool trusts_leader = std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
+    const bool trusts_leader =
+        std::ranges::count(setting_.baseline.wire.exchanges, 1, &Exchange::acks) > 0;
     if (!trusts_leader || api_ != protocol::ApiKey::produce || moment_.is_after) return {{cut_off}};
 
     FaultSpec late = with_latency(fault(FaultKind::late_response, actor), length + 5s);
@@ -75,10 +80,12 @@ class BrokerFormMaker : private FaultMaker {
   // after the request.
   std::vector<FaultForm> errors() const {
     const auto seen = setting_.baseline.wire.traits.find(api_);
-    const RequestTraits traits = seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
+    const RequestTraits traits =
+        seen != setting_.baseline.wire.traits.end() ? seen->second : RequestTraits();
     std::vector<FaultForm> forms;
     for (const InjectedError& error : injected_errors()) {
-      const bool fits = error.api == api_ && error.fits(traits) && error.is_possible(moment_.is_after);
+      const bool fits =
+          error.api == api_ && error.fits(traits) && error.is_possible(moment_.is_after);
       if (!fits || (error.is_fatal && !setting_.has_fatal_faults)) continue;
       forms.push_back({fault(FaultKind::error_response, actor)});
       forms.back().front().error = to_string(error.code);
@@ -89,27 +96,34 @@ class BrokerFormMaker : private FaultMaker {
   // An outage before a request affects only that request's broker. The program stays in its group
   // if another broker is the coordinator.
   std::vector<FaultForm> outages() const {
-    if (!moment_.is_after) return {{partition(subject, "all programs", within_output_limit(outage_time))}};
+    if (!moment_.is_after)
+      return {{partition(subject, "all programs", within_output_limit(outage_time))}};
 
     const FaultForm long_outage{partition(actor, "all brokers", outage_time)};
     FaultForm short_outage{partition(actor, "all brokers", beyond_session(setting_.baseline))};
     const Duration transaction_timeout = setting_.baseline.wire.timeouts.transaction;
-    const bool is_in_transaction = transaction_timeout > beyond_session(setting_.baseline) && api_ != protocol::ApiKey::fetch;
+    const bool is_in_transaction =
+        transaction_timeout > beyond_session(setting_.baseline) && api_ != protocol::ApiKey::fetch;
     if (!is_in_transaction) return {long_outage, short_outage};
 
-    // The long outage aborts any open transaction. A short outage shows whether the group fences that transaction. For that the
-    // consumer has to join again before the producer goes on, so the producer gets its response last.
+    // The long outage aborts any open transaction. A short outage shows whether the group fences
+    // that transaction. For that the consumer has to join again before the producer goes on, so the
+    // producer gets its response last.
     if (api_ == protocol::ApiKey::produce) {
-      const Duration latency = std::min(2 * beyond_session(setting_.baseline), transaction_timeout - 1s);
+      const Duration latency =
+          std::min(2 * beyond_session(setting_.baseline), transaction_timeout - 1s);
       short_outage.push_back(with_latency(fault(FaultKind::late_response, actor), latency));
     }
     return {short_outage, long_outage};
   }
 
   std::vector<FaultForm> crashes() const {
-    const Duration length = std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
-    const FaultSpec stays_away = away(subject, within_output_limit(std::chrono::ceil<std::chrono::seconds>(length)));
-    return {{stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
+    const Duration length =
+        std::min(wait_limits_for(&setting_.baseline, false).stall + failover_time, broker_away_max);
+    const FaultSpec stays_away =
+        away(subject, within_output_limit(std::chrono::ceil<std::chrono::seconds>(length)));
+    return {
+        {stays_away}, {fault(FaultKind::kill, subject)}, {fault(FaultKind::power_loss, subject)}};
   }
 
   // Only an input topic loses a partition, because a producer that sees fewer partitions would send
@@ -117,8 +131,8 @@ class BrokerFormMaker : private FaultMaker {
   std::vector<FaultForm> missing_metadata() const {
     std::vector<FaultForm> forms{{lasting(FaultKind::no_leader, actor, no_leader_time)},
                                  {lasting(FaultKind::missing_topic, actor, short_fault_time)}};
-    const bool has_several =
-        spec_of(setting_.fault_free).topics.empty() || spec_of(setting_.fault_free).topics.front().partitions.low > 1;
+    const bool has_several = spec_of(setting_.fault_free).topics.empty() ||
+                             spec_of(setting_.fault_free).topics.front().partitions.low > 1;
     if (api_ == protocol::ApiKey::fetch && has_several)
       forms.push_back({lasting(FaultKind::missing_partition, actor, short_fault_time)});
     return forms;
@@ -128,11 +142,13 @@ class BrokerFormMaker : private FaultMaker {
   // the same moment.
   std::vector<FaultForm> network_faults() const {
     std::vector<FaultForm> forms;
-    if (!moment_.is_after) forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});
+    if (!moment_.is_after)
+      forms.push_back({with_latency(fault(FaultKind::half_sent_request, actor), late_by)});
     for (const Duration time : {Duration(1ms), Duration(2s)})
       forms.push_back({with_latency(lasting(FaultKind::throttle, actor, short_fault_time), time)});
     if (!program_.real_time)
-      forms.push_back({lasting(FaultKind::unresolved_names, actor, short_fault_time), fault(FaultKind::stop, subject)});
+      forms.push_back({lasting(FaultKind::unresolved_names, actor, short_fault_time),
+                       fault(FaultKind::stop, subject)});
     return forms;
   }
 

@@ -6,7 +6,9 @@
 namespace faultline::harness {
 
 /// Returns: a duration long enough for the program's group to drop the program.
-inline Duration beyond_session(const Observation& baseline) { return baseline.wire.timeouts.session_or_default() + 5s; }
+inline Duration beyond_session(const Observation& baseline) {
+  return baseline.wire.timeouts.session_or_default() + 5s;
+}
 
 /// Like forms_of(). Requires: `moment` belongs to a request to a broker.
 std::vector<FaultForm> broker_forms_of(Aim aim, const Moment& moment, const FaultSetting& setting);

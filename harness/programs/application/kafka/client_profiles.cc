@@ -21,7 +21,8 @@ Scenario with_workload(Scenario profile, std::string_view workload) {
   program.count = 1;
   program.reads.clear();
   program.input_time = 0s;
-  std::erase_if(profile.chaos.families, [](const auto& family) { return family.first.starts_with("restart_"); });
+  std::erase_if(profile.chaos.families,
+                [](const auto& family) { return family.first.starts_with("restart_"); });
   return profile;
 }
 
@@ -35,7 +36,8 @@ std::vector<Scenario> ApplicationSystem::variants_of(const Scenario& profile) co
     for (const std::string workload : {"idempotent", "transactional", "group"}) {
       Scenario& variant = variants.emplace_back(with_workload(profile, workload));
       variant.name += "-" + std::string(library) + "-" + workload;
-      spec_of(variant).programs.front().command = {"faultline-client-" + std::string(library), workload};
+      spec_of(variant).programs.front().command = {"faultline-client-" + std::string(library),
+                                                   workload};
     }
   }
   return variants;
@@ -43,7 +45,9 @@ std::vector<Scenario> ApplicationSystem::variants_of(const Scenario& profile) co
 
 std::string ApplicationSystem::missing_program(const Scenario& profile) const {
   const Program* program = has_programs(profile) ? applications_of(profile).front() : nullptr;
-  if (program == nullptr || sim::process::find_executable({program->command, {}, program->directory})) return {};
+  if (program == nullptr ||
+      sim::process::find_executable({program->command, {}, program->directory}))
+    return {};
   return program->command.front();
 }
 

@@ -12,12 +12,14 @@ namespace {
 
 constexpr Duration leader_change_time = 500ms;  // That is several ticks.
 
-std::vector<std::int32_t> leader_epochs_in(const metadata::ClusterImage& image, const std::vector<Topic>& topics) {
+std::vector<std::int32_t> leader_epochs_in(const metadata::ClusterImage& image,
+                                           const std::vector<Topic>& topics) {
   std::vector<std::int32_t> epochs;
   for (const Topic& stated : topics) {
     const metadata::TopicImage* topic = image.topic(stated.name);
     if (topic == nullptr) continue;
-    for (const metadata::PartitionRecord& partition : topic->partitions) epochs.push_back(partition.leader_epoch);
+    for (const metadata::PartitionRecord& partition : topic->partitions)
+      epochs.push_back(partition.leader_epoch);
   }
   return epochs;
 }
@@ -36,15 +38,21 @@ bool ClusterHealth::can_serve() const {
   if (std::ranges::all_of(servers_, runs)) return true;
 
   const NodeNames voters = voter_names(run_.scenario);
-  const auto witness = std::ranges::find_if(servers_, [&](const auto& name) { return runs(name) && running_server(name); });
-  if (witness == servers_.end() || 2 * std::ranges::count_if(voters, runs) <= std::ssize(voters)) return false;
+  const auto witness = std::ranges::find_if(
+      servers_, [&](const auto& name) { return runs(name) && running_server(name); });
+  if (witness == servers_.end() || 2 * std::ranges::count_if(voters, runs) <= std::ssize(voters))
+    return false;
 
-  const auto has_process = [&](std::int32_t id) { return id >= 0 && runs(cluster_.server_with_id(id)); };
+  const auto has_process = [&](std::int32_t id) {
+    return id >= 0 && runs(cluster_.server_with_id(id));
+  };
   for (const auto& [id, topic] : running_server(*witness)->image().topics()) {
     const std::int64_t min_isr = std::max(min_insync_replicas(run_.scenario, topic.name), 1);
     for (const metadata::PartitionRecord& partition : topic.partitions) {
       const std::int64_t needed = std::min(min_isr, std::ssize(partition.replicas));
-      if (!has_process(partition.leader) || std::ranges::count_if(partition.isr, has_process) < needed) return false;
+      if (!has_process(partition.leader) ||
+          std::ranges::count_if(partition.isr, has_process) < needed)
+        return false;
     }
   }
   return true;
@@ -56,7 +64,8 @@ void ClusterHealth::note_leaders() {
   std::set<std::vector<std::int32_t>> views;
   for (const std::string& name : servers_) {
     const Broker* broker = is_broker(name) ? running_server(name) : nullptr;
-    if (broker != nullptr) views.insert(leader_epochs_in(broker->image(), spec_of(run_.scenario).topics));
+    if (broker != nullptr)
+      views.insert(leader_epochs_in(broker->image(), spec_of(run_.scenario).topics));
   }
   if (views.size() != 1) leaders_unsure_until_ = run_.world.now() + leader_change_time;
 }

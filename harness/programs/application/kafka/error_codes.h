@@ -4,7 +4,8 @@
 // The retriable codes exclude codes that result from a change in the cluster, because other faults
 // cause the real change. For example, a leader move causes FENCED_LEADER_EPOCH, and a pause causes
 // UNKNOWN_MEMBER_ID.
-// Sources: the lists of possible errors in Kafka's response classes; ReplicaManager and the two coordinators.
+// Sources: the lists of possible errors in Kafka's response classes; ReplicaManager and the two
+// coordinators.
 #pragma once
 
 #include <cstdint>
@@ -38,8 +39,12 @@ struct InjectedError {
   protocol::Version since = 0;
   bool RequestTraits::* needs = nullptr;
 
-  bool fits(const RequestTraits& request) const { return request.version >= since && (needs == nullptr || request.*needs); }
-  bool is_possible(bool is_carried_out) const { return effect != (is_carried_out ? Effect::refused : Effect::carried_out); }
+  bool fits(const RequestTraits& request) const {
+    return request.version >= since && (needs == nullptr || request.*needs);
+  }
+  bool is_possible(bool is_carried_out) const {
+    return effect != (is_carried_out ? Effect::refused : Effect::carried_out);
+  }
 };
 
 /// For each kind of request, the usual code comes first.

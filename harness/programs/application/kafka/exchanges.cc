@@ -9,7 +9,8 @@
 
 namespace faultline::harness {
 
-Exchanges exchanges_where(const Observation& seen, const std::function<bool(const Exchange&)>& predicate) {
+Exchanges exchanges_where(const Observation& seen,
+                          const std::function<bool(const Exchange&)>& predicate) {
   Exchanges found;
   for (const Exchange& exchange : seen.wire.exchanges) {
     if (predicate(exchange)) found.push_back(&exchange);
@@ -21,52 +22,62 @@ const ProducedBatch* batch_with(const Exchange& exchange, const checkers::Output
   const auto is_it = [&](const checkers::OutputRecord& other) {
     return other.id == record.id && (record.topic.empty() || other.topic == record.topic);
   };
-  const auto found =
-      std::ranges::find_if(exchange.batches, [&](const auto& batch) { return std::ranges::any_of(batch.records, is_it); });
+  const auto found = std::ranges::find_if(exchange.batches, [&](const auto& batch) {
+    return std::ranges::any_of(batch.records, is_it);
+  });
   return found == exchange.batches.end() ? nullptr : &*found;
 }
 
 Exchanges sends_of(const Observation& seen, const checkers::OutputRecord& record) {
-  return exchanges_where(seen, [&](const Exchange& exchange) { return batch_with(exchange, record) != nullptr; });
+  return exchanges_where(
+      seen, [&](const Exchange& exchange) { return batch_with(exchange, record) != nullptr; });
 }
 
 const FedRecord* source_of(const Observation& seen, const checkers::OutputRecord& record) {
   for (const FedRecord& input : seen.input) {
-    if (!record.inputs.empty() && std::ranges::count(input.inputs, record.inputs.back()) > 0) return &input;
+    if (!record.inputs.empty() && std::ranges::count(input.inputs, record.inputs.back()) > 0)
+      return &input;
   }
 
-  const auto same_letter = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
+  const auto same_letter = [](unsigned char a, unsigned char b) {
+    return std::tolower(a) == std::tolower(b);
+  };
   const FedRecord* source = nullptr;
   for (const FedRecord& input : seen.input) {
-    const bool is_quoted = !input.value.empty() && !std::ranges::search(record.id, input.value, same_letter).empty();
+    const bool is_quoted =
+        !input.value.empty() && !std::ranges::search(record.id, input.value, same_letter).empty();
     // Prefer the last matching input, because an output cannot be written before all inputs that it
     // quotes. Also prefer longer values, because "record-1" is a substring of "record-12".
-    if (is_quoted && (source == nullptr || input.value.size() >= source->value.size())) source = &input;
+    if (is_quoted && (source == nullptr || input.value.size() >= source->value.size()))
+      source = &input;
   }
   return source;
 }
 
 const OffsetSpan* span_past(const Exchange& exchange, const FedRecord& record) {
   const auto found = std::ranges::find_if(exchange.offsets, [&](const OffsetSpan& span) {
-    return span.partition == record.partition && span.first <= record.offset && record.offset < span.end;
+    return span.partition == record.partition && span.first <= record.offset &&
+           record.offset < span.end;
   });
   return found == exchange.offsets.end() ? nullptr : &*found;
 }
 
 Exchanges fetches_of(const Observation& seen, const FedRecord* source) {
   return exchanges_where(seen, [&](const Exchange& exchange) {
-    return source != nullptr && exchange.api == protocol::ApiKey::fetch && exchange.is_acknowledged() &&
-           span_past(exchange, *source) != nullptr;
+    return source != nullptr && exchange.api == protocol::ApiKey::fetch &&
+           exchange.is_acknowledged() && span_past(exchange, *source) != nullptr;
   });
 }
 
 std::string records_text(std::int64_t first, std::int64_t last) {
-  return first == last ? fmt::format("record {}", first) : fmt::format("records {} to {}", first, last);
+  return first == last ? fmt::format("record {}", first)
+                       : fmt::format("records {} to {}", first, last);
 }
 
 std::string offsets_text(const std::vector<OffsetSpan>& offsets) {
   std::vector<std::string> parts;
-  for (const OffsetSpan& span : offsets) parts.push_back(fmt::format("offset {} of {}", span.end, span.partition));
+  for (const OffsetSpan& span : offsets)
+    parts.push_back(fmt::format("offset {} of {}", span.end, span.partition));
   return parts.size() > 3 ? "offsets of " + counted(std::ssize(parts), "partition") : listed(parts);
 }
 
@@ -74,7 +85,8 @@ const Exchange* end_of_transaction(const Observation& seen, const Exchange& send
   const Exchanges ends = exchanges_where(seen, [&](const Exchange& one) {
     return one.api == protocol::ApiKey::end_txn && one.start == send.start && one.sent >= send.sent;
   });
-  const bool is_transactional = send.traits.is_transactional || send.api == protocol::ApiKey::txn_offset_commit;
+  const bool is_transactional =
+      send.traits.is_transactional || send.api == protocol::ApiKey::txn_offset_commit;
   return is_transactional && !ends.empty() ? ends.front() : nullptr;
 }
 

@@ -13,7 +13,8 @@ namespace faultline::harness {
 /// Exchanges in the order in which they were sent.
 using Exchanges = std::vector<const Exchange*>;
 
-Exchanges exchanges_where(const Observation& seen, const std::function<bool(const Exchange&)>& predicate);
+Exchanges exchanges_where(const Observation& seen,
+                          const std::function<bool(const Exchange&)>& predicate);
 Exchanges sends_of(const Observation& seen, const checkers::OutputRecord& record);
 /// Returns the fetches of `source` whose response the program received. The list is empty if
 /// `source` is nullptr.

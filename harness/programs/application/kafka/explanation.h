@@ -17,7 +17,8 @@ namespace faultline::harness {
 inline constexpr std::size_t records_examined_max = 1000;
 
 struct Explanation {
-  std::string text{};  // An optional text such as "it committed offset 20 of in-0, and was killed before ...".
+  /// An optional text such as "it committed offset 20 of in-0, and was killed before ...".
+  std::string text{};
   std::string_view mistake{};  // An id from mistakes.h, or an empty string if no mistake fits.
   std::vector<const Exchange*> witness{};  // The exchanges that support the explanation.
   std::vector<const ServerCall*> calls{};  // The server calls that support the explanation.

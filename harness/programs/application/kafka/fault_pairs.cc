@@ -28,7 +28,8 @@ constexpr Duration recovery_margin = 15s;
 std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
   using enum ApiKey;
   if (aim == Aim::kill)
-    return {offset_fetch, join_group, sync_group, consumer_group_heartbeat, init_producer_id, find_coordinator};
+    return {offset_fetch,     join_group,      sync_group, consumer_group_heartbeat,
+            init_producer_id, find_coordinator};
   if (aim == Aim::sigterm) return {leave_group, join_group, offset_fetch};
   if (hit == fetch) return {offset_for_leader_epoch, metadata, fetch};
   return {hit, hit == produce ? metadata : find_coordinator, init_producer_id};
@@ -36,7 +37,8 @@ std::vector<ApiKey> recovery_requests(Aim aim, ApiKey hit) {
 
 class PairPlanner {
  public:
-  PairPlanner(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims)
+  PairPlanner(const FaultSetting& setting, std::span<const Moment> moments,
+              std::span<const Aim> aims)
       : setting_(setting), baseline_(setting.baseline), moments_(moments), aims_(aims) {}
 
   FaultPairs make() && {
@@ -44,12 +46,14 @@ class PairPlanner {
     add_long_holds();
     add_absent_servers();
     const auto held_back = std::ssize(pairs_.further);
-    for (const Aim aim : {Aim::kill, Aim::sigterm, Aim::move, Aim::lost_response}) add_recoveries(aim);
+    for (const Aim aim : {Aim::kill, Aim::sigterm, Aim::move, Aim::lost_response})
+      add_recoveries(aim);
 
     // A short search should still try some pairs of each sort.
     RandomStream random = RandomSource(baseline_seed).stream("pairs");
     for (std::int64_t last = std::ssize(pairs_.further) - 1; last > held_back / 2; --last)
-      std::iter_swap(pairs_.further.begin() + last, pairs_.further.begin() + random.between(held_back / 2, last));
+      std::iter_swap(pairs_.further.begin() + last,
+                     pairs_.further.begin() + random.between(held_back / 2, last));
     return std::move(pairs_);
   }
 
@@ -65,13 +69,15 @@ class PairPlanner {
   }
 
   const Moment* find_moment(ApiKey api, bool is_after) const {
-    const auto found = std::ranges::find_if(
-        moments_, [&](const Moment& one) { return one.request == probes_of(api) && one.is_after == is_after; });
+    const auto found = std::ranges::find_if(moments_, [&](const Moment& one) {
+      return one.request == probes_of(api) && one.is_after == is_after;
+    });
     return found == moments_.end() ? nullptr : &*found;
   }
 
   void add_held_back() {
-    for (const Aim holder : {Aim::cut_off, Aim::outage, Aim::late_response, Aim::metadata, Aim::disk_full, Aim::network}) {
+    for (const Aim holder : {Aim::cut_off, Aim::outage, Aim::late_response, Aim::metadata,
+                             Aim::disk_full, Aim::network}) {
       const Moment* send = find_moment(ApiKey::produce, holder == Aim::late_response);
       if (send == nullptr) continue;
       const AimedTime time = time_of(Occurrence::busiest, *send, baseline_);
@@ -102,17 +108,20 @@ class PairPlanner {
     }
   }
 
-  /// A program that commits on a timer may do so while it still retries a write to its database or its peer.
+  /// A program that commits on a timer may do so while it still retries a write to its database or
+  /// its peer.
   void add_absent_servers() {
     const Moment* commit = find_moment(ApiKey::offset_commit, true);
     std::set<std::string> servers{""};
     for (const Moment& write : moments_) {
-      if (commit == nullptr || write.is_after || write.request->purpose != Purpose::write || !servers.insert(write.server).second)
+      if (commit == nullptr || write.is_after || write.request->purpose != Purpose::write ||
+          !servers.insert(write.server).second)
         continue;
 
       const AimedTime time = time_of(Occurrence::busiest, write, baseline_);
       std::optional<FaultSpec> away = fault_at(Aim::server_down, write, time.armed);
-      const std::optional<FaultSpec> kill = fault_at(Aim::kill, *commit, time.reached + commit_delay);
+      const std::optional<FaultSpec> kill =
+          fault_at(Aim::kill, *commit, time.reached + commit_delay);
       if (!away || !kill) continue;
 
       away->restart_after = {{holding_time, holding_time}};
@@ -130,7 +139,8 @@ class PairPlanner {
     for (const std::optional<FaultSpec>& second : seconds) {
       if (!second) continue;
       const bool is_required = pairs_.required.empty() && ender == Aim::kill;
-      (is_required ? pairs_.required : pairs_.further).push_back({Aim::pairs, {first, *second}, holding_time});
+      (is_required ? pairs_.required : pairs_.further)
+          .push_back({Aim::pairs, {first, *second}, holding_time});
     }
   }
 
@@ -149,9 +159,10 @@ class PairPlanner {
       const AimedTime time = time_of(Occurrence::busiest, moment, baseline_);
       const std::optional<FaultSpec> first = fault_at(aim, moment, time.armed);
       if (!first) continue;
-      const Duration slack =
-          time.reached - time.armed + recovery_margin + (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
-      for (const ApiKey api : recovery_requests(aim, hit)) add_seconds(*first, api, time.reached + recovery_delay, slack);
+      const Duration slack = time.reached - time.armed + recovery_margin +
+                             (restarts ? baseline_.wire.timeouts.session_or_default() : 0s);
+      for (const ApiKey api : recovery_requests(aim, hit))
+        add_seconds(*first, api, time.reached + recovery_delay, slack);
     }
   }
 
@@ -159,11 +170,13 @@ class PairPlanner {
     // These requests may be missing from the baseline, where the program has no reason to leave its
     // group or to check its position after an election.
     const bool is_member = baseline_.wire.traits.contains(ApiKey::join_group);
-    const bool may_come = baseline_.wire.traits.contains(api) || api == ApiKey::offset_for_leader_epoch ||
+    const bool may_come = baseline_.wire.traits.contains(api) ||
+                          api == ApiKey::offset_for_leader_epoch ||
                           (api == ApiKey::leave_group && is_member);
     if (!may_come) return;
 
-    for (const Aim aim : {Aim::move, Aim::kill, Aim::lost_response, Aim::late_response, Aim::error_response}) {
+    for (const Aim aim :
+         {Aim::move, Aim::kill, Aim::lost_response, Aim::late_response, Aim::error_response}) {
       std::optional<FaultSpec> second = fault_at(aim, {probes_of(api), aim != Aim::move}, armed);
       if (!second) second = fault_at(aim, {probes_of(api), false}, armed);
       if (second) pairs_.further.push_back({Aim::pairs, {first, *second}, slack});
@@ -186,7 +199,8 @@ class PairPlanner {
 
 }  // namespace
 
-FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims) {
+FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
+                      std::span<const Aim> aims) {
   return PairPlanner(setting, moments, aims).make();
 }
 

@@ -19,6 +19,7 @@ struct FaultPairs {
 
 /// `moments` are the moments of the baseline that transfer data. Both faults of a pair come from
 /// `aims`.
-FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments, std::span<const Aim> aims);
+FaultPairs plan_pairs(const FaultSetting& setting, std::span<const Moment> moments,
+                      std::span<const Aim> aims);
 
 }  // namespace faultline::harness

@@ -7,7 +7,8 @@
 namespace faultline::harness {
 
 std::string hint_from_brokers(const Program& program, const Observation& seen) {
-  if (seen.uses_security) return "It asks the brokers for TLS or SASL; --tls and --login provide those.";
+  if (seen.uses_security)
+    return "It asks the brokers for TLS or SASL; --tls and --login provide those.";
 
   for (const Exchange& exchange : seen.wire.exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
@@ -15,7 +16,8 @@ std::string hint_from_brokers(const Program& program, const Observation& seen) {
       const std::string& topic = batch.records.front().topic;
       if (std::ranges::count(program.dead_letter, topic) > 0)
         return "It wrote only dead letters; --input-template gives its input another form.";
-      if (std::ranges::count(program.writes, topic) == 0) return "It wrote to '" + topic + "'; name that with --writes.";
+      if (std::ranges::count(program.writes, topic) == 0)
+        return "It wrote to '" + topic + "'; name that with --writes.";
       if (!program.confirms.empty()) return "No line that it printed matches --confirms.";
     }
   }
@@ -33,21 +35,24 @@ std::string input_left_in(const Observation& seen) {
 
   // A filter, or a program that commits rarely, may also leave its last input uncommitted. But its
   // counts of committed and written records then differ.
-  const std::int64_t committed = std::ranges::count_if(
-      seen.input, [&](const FedRecord& record) { return record.offset < seen.wire.committed_offset(record.partition); });
+  const std::int64_t committed = std::ranges::count_if(seen.input, [&](const FedRecord& record) {
+    return record.offset < seen.wire.committed_offset(record.partition);
+  });
   const std::int64_t written = std::ssize(seen.output);
-  const bool holds_records = committed == written && std::ssize(seen.input) - committed > std::ssize(seen.input_ends);
+  const bool holds_records =
+      committed == written && std::ssize(seen.input) - committed > std::ssize(seen.input_ends);
   if (seen.has_committed_input || !holds_records) return {};
   return fmt::format(
-      "has written {} and committed {} of {} records, and then does nothing more. If it waits for a full "
-      "batch, let it write after a time too, or choose --records that fill its batches",
+      "has written {} and committed {} of {} records, and then does nothing more. If it waits for "
+      "a full batch, let it write after a time too, or choose --records that fill its batches",
       written, committed, seen.input.size());
 }
 
 bool begins_at_end(const Observation& seen) {
   return std::ranges::any_of(seen.wire.positions, [&](const auto& entry) {
     const auto first = std::ranges::find(seen.input, entry.first.second, &FedRecord::partition);
-    return entry.first.first == 0 && first != seen.input.end() && entry.second.first > first->offset;
+    return entry.first.first == 0 && first != seen.input.end() &&
+           entry.second.first > first->offset;
   });
 }
 

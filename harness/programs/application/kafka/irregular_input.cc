@@ -24,16 +24,22 @@ constexpr Duration compaction_time = 35s;
 /// Returns how many of the first records survive a compaction.
 std::size_t records_with_own_key(std::span<const client::ProducerRecord> records) {
   std::set<std::pair<std::string, std::string_view>> keys;
-  for (const client::ProducerRecord& record : records.first(std::min(records.size() / 2, gaps_max))) {
-    if (!record.key || !record.value || !keys.emplace(record.topic, client::text_of(record.key)).second) break;
+  for (const client::ProducerRecord& record :
+       records.first(std::min(records.size() / 2, gaps_max))) {
+    if (!record.key || !record.value ||
+        !keys.emplace(record.topic, client::text_of(record.key)).second)
+      break;
   }
   return keys.size();
 }
 
 bool has_own_cleanup(const Scenario& scenario) {
   const KafkaSpec& spec = spec_of(scenario);
-  const auto has_policy = [](const Topic& topic) { return topic.config.contains("cleanup.policy"); };
-  return spec.cluster.config.contains("log.cleanup.policy") || std::ranges::any_of(spec.topics, has_policy);
+  const auto has_policy = [](const Topic& topic) {
+    return topic.config.contains("cleanup.policy");
+  };
+  return spec.cluster.config.contains("log.cleanup.policy") ||
+         std::ranges::any_of(spec.topics, has_policy);
 }
 
 Result<> set_compaction(Env& env, const Scenario& scenario, bool compacts) {
@@ -46,9 +52,11 @@ Result<> set_compaction(Env& env, const Scenario& scenario, bool compacts) {
 
   client::Admin admin(env, harness_client(scenario, "compaction"));
   for (const std::string& topic : applications_of(scenario).front()->reads) {
-    const auto changed =
-        admin.change_configs({client::ResourceType::topic, topic}, changes, env.clock.now() + irregular_request_time);
-    if (!changed) return Error(Errc::invalid_argument, "the input cannot be compacted: " + to_string(changed.error()));
+    const auto changed = admin.change_configs({client::ResourceType::topic, topic}, changes,
+                                              env.clock.now() + irregular_request_time);
+    if (!changed)
+      return Error(Errc::invalid_argument,
+                   "the input cannot be compacted: " + to_string(changed.error()));
   }
   return {};
 }
@@ -78,14 +86,17 @@ void AbortedTransactions::open(std::span<const client::ProducerRecord> records) 
     client::ProducerConfig config;
     config.cluster = harness_client(scenario_, "aborted-input");
     config.block_max = irregular_request_time;
-    producer_.emplace(env_, config, client::TransactionConfig{"faultline-aborted-input", aborted_transaction_timeout, {}},
-                      "aborted");
+    producer_.emplace(
+        env_, config,
+        client::TransactionConfig{"faultline-aborted-input", aborted_transaction_timeout, {}},
+        "aborted");
   }
   const bool is_ready = producer_->is_ready() || producer_->init(deadline());
   is_open_ = is_ready && producer_->begin(deadline());
   if (!is_open_) return producer_.reset();
 
-  for (const client::ProducerRecord& record : records.first(std::min(records.size(), aborted_records_max)))
+  for (const client::ProducerRecord& record :
+       records.first(std::min(records.size(), aborted_records_max)))
     static_cast<void>(producer_->send(record));
   static_cast<void>(producer_->flush(deadline()));
 }
@@ -94,25 +105,30 @@ void AbortedTransactions::abort() {
   if (std::exchange(is_open_, false) && !producer_->abort(deadline())) producer_.reset();
 }
 
-Result<> write_with_gaps(Env& env, const Scenario& scenario, std::span<const client::ProducerRecord> records,
+Result<> write_with_gaps(Env& env, const Scenario& scenario,
+                         std::span<const client::ProducerRecord> records,
                          const std::function<Result<>(std::size_t end)>& write) {
   const std::size_t count = records_with_own_key(records);
   if (count == 0 || has_own_cleanup(scenario)) return {};
 
-  // The last batch of this producer stays in the log without its records, as Kafka keeps it for its sequence number.
+  // The last batch of this producer stays in the log without its records, as Kafka keeps it for its
+  // sequence number.
   client::ProducerConfig config;
   config.cluster = harness_client(scenario, "older-input");
   client::Producer of_older_versions(env, config, "older");
   for (std::size_t i = 0; i < count; ++i) {
     const auto sent = of_older_versions.send_and_wait(records[i]);
-    if (!sent) return Error(Errc::invalid_argument, "the input cannot be written: " + to_string(sent.error()));
+    if (!sent)
+      return Error(Errc::invalid_argument,
+                   "the input cannot be written: " + to_string(sent.error()));
     TRY(write(i + 1));
   }
 
   TRY(set_compaction(env, scenario, true));
   TRY(sleep_until(env.clock.now() + compaction_time));
   TRY(set_compaction(env, scenario, false));
-  if (count_input(env, scenario) != count) return Error(Errc::timed_out, "the brokers have not compacted the input");
+  if (count_input(env, scenario) != count)
+    return Error(Errc::timed_out, "the brokers have not compacted the input");
   return {};
 }
 

@@ -43,7 +43,8 @@ class AbortedTransactions {
 /// until compaction has removed the older versions, and switches compaction off again. `write`
 /// writes the input up to an index. Suspends.
 /// Errors: timed_out, invalid_argument, cancelled.
-Result<> write_with_gaps(Env& env, const Scenario& scenario, std::span<const client::ProducerRecord> records,
+Result<> write_with_gaps(Env& env, const Scenario& scenario,
+                         std::span<const client::ProducerRecord> records,
                          const std::function<Result<>(std::size_t end)>& write);
 
 }  // namespace faultline::harness

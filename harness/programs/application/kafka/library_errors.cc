@@ -14,7 +14,8 @@ namespace {
 /// Finds a batch that the broker refused because the client had skipped the preceding sequence
 /// numbers.
 std::optional<Explanation> find_skipped_sequence(const Observation& seen) {
-  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;  // The producer id, the producer epoch and the partition.
+  // The producer id, the producer epoch and the partition.
+  using Numbering = std::tuple<std::int64_t, std::int16_t, std::string_view>;
   std::map<Numbering, std::set<std::int64_t>> ends;
   for (const Exchange& exchange : seen.wire.exchanges) {
     for (const ProducedBatch& batch : exchange.batches)
@@ -23,12 +24,15 @@ std::optional<Explanation> find_skipped_sequence(const Observation& seen) {
 
   for (const Exchange& exchange : seen.wire.exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
-      if (batch.error != protocol::ErrorCode::out_of_order_sequence_number || batch.sequence == 0) continue;
-      if (ends.at({batch.producer_id, batch.epoch, batch.partition}).contains(batch.sequence)) continue;
-      return Explanation{fmt::format("{} sent sequence number {} to {} in epoch {}, and never the one before it",
-                               seen.wire.library_text(), batch.sequence, batch.partition, batch.epoch),
-                   mistakes::skipped_sequence.id,
-                   {&exchange}};
+      if (batch.error != protocol::ErrorCode::out_of_order_sequence_number || batch.sequence == 0)
+        continue;
+      if (ends.at({batch.producer_id, batch.epoch, batch.partition}).contains(batch.sequence))
+        continue;
+      return Explanation{
+          fmt::format("{} sent sequence number {} to {} in epoch {}, and never the one before it",
+                      seen.wire.library_text(), batch.sequence, batch.partition, batch.epoch),
+          mistakes::skipped_sequence.id,
+          {&exchange}};
     }
   }
   return std::nullopt;
@@ -37,19 +41,23 @@ std::optional<Explanation> find_skipped_sequence(const Observation& seen) {
 /// Finds an attempt to abort a transaction whose commit had taken effect without the client's
 /// knowledge.
 std::optional<Explanation> find_abort_after_commit(const Observation& seen) {
-  std::map<std::size_t, const Exchange*> unknown_commits;  // The key is the index of the process start.
+  // The key is the index of the process start.
+  std::map<std::size_t, const Exchange*> unknown_commits;
   for (const Exchange& exchange : seen.wire.exchanges) {
     const Exchange*& commit = unknown_commits[exchange.start];
-    if (exchange.api == protocol::ApiKey::produce && exchange.traits.is_transactional) commit = nullptr;
+    if (exchange.api == protocol::ApiKey::produce && exchange.traits.is_transactional)
+      commit = nullptr;
     if (exchange.api != protocol::ApiKey::end_txn) continue;
 
     if (!exchange.commits && commit != nullptr) {
       return Explanation{
-          seen.wire.library_text() + " aborted a transaction whose commit had taken effect, and did not repeat the commit",
+          seen.wire.library_text() +
+              " aborted a transaction whose commit had taken effect, and did not repeat the commit",
           mistakes::abort_after_commit.id,
           {commit, &exchange}};
     }
-    if (exchange.commits && exchange.was_carried_out) commit = exchange.is_acknowledged() ? nullptr : &exchange;
+    if (exchange.commits && exchange.was_carried_out)
+      commit = exchange.is_acknowledged() ? nullptr : &exchange;
   }
   return std::nullopt;
 }
@@ -57,26 +65,32 @@ std::optional<Explanation> find_abort_after_commit(const Observation& seen) {
 }  // namespace
 
 std::optional<Explanation> find_forgotten_offset_fetch(const Observation& seen) {
-  std::map<std::size_t, const Exchange*> last_lookups;  // The key is the index of the process start.
+  // The key is the index of the process start.
+  std::map<std::size_t, const Exchange*> last_lookups;
   for (const Exchange& exchange : seen.wire.exchanges) {
     if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
   }
 
   for (const auto& [start, lookup] : last_lookups) {
     using enum protocol::ErrorCode;
-    const bool has_lost_coordinator = lookup->error == not_coordinator || lookup->error == coordinator_not_available;
+    const bool has_lost_coordinator =
+        lookup->error == not_coordinator || lookup->error == coordinator_not_available;
     if (!has_lost_coordinator || seen.starts[start].ended) continue;
-    return Explanation{fmt::format("{} never asked for the offsets again after {}", seen.wire.library_text(), to_string(lookup->error)),
-                 mistakes::lost_offset_fetch.id,
-                 {lookup}};
+    return Explanation{fmt::format("{} never asked for the offsets again after {}",
+                                   seen.wire.library_text(), to_string(lookup->error)),
+                       mistakes::lost_offset_fetch.id,
+                       {lookup}};
   }
   return std::nullopt;
 }
 
 std::optional<Explanation> find_unavoidable_standstill(const Observation& seen) {
   const std::string library = seen.wire.library_text();
-  const auto is_named = [&](std::string_view name) { return library.find(name) != std::string::npos; };
-  return is_named("rdkafka") || is_named("confluent-kafka") ? find_forgotten_offset_fetch(seen) : std::nullopt;
+  const auto is_named = [&](std::string_view name) {
+    return library.find(name) != std::string::npos;
+  };
+  return is_named("rdkafka") || is_named("confluent-kafka") ? find_forgotten_offset_fetch(seen)
+                                                            : std::nullopt;
 }
 
 std::optional<Explanation> find_library_error(const Observation& seen) {

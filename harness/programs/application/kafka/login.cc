@@ -13,13 +13,16 @@ namespace {
 class LoginServer {
  public:
   LoginServer(Stream& to_program, const std::string& login)
-      : to_program_(to_program), user_(login.substr(0, login.find(':'))), password_(login.substr(login.find(':') + 1)) {}
+      : to_program_(to_program),
+        user_(login.substr(0, login.find(':'))),
+        password_(login.substr(login.find(':') + 1)) {}
 
   Result<> serve(Stream& to_broker) {
     using enum protocol::ApiKey;
     while (!has_logged_in_) {
       const Slice frame = TRY(read_frame(to_program_));
-      const auto api = static_cast<protocol::ApiKey>(load_be<std::int16_t>(frame.data() + length_bytes));
+      const auto api =
+          static_cast<protocol::ApiKey>(load_be<std::int16_t>(frame.data() + length_bytes));
       if (api == sasl_handshake || api == sasl_authenticate) {
         TRY(respond_to(frame));
         continue;
@@ -50,35 +53,46 @@ class LoginServer {
 
   template <class Response>
   Result<> send(const protocol::RequestHeader& header, const Response& response) {
-    TRY(write_all(to_program_, protocol::response_frame(header.correlation_id, header.api_version, response), no_deadline));
-    return response.error_code == protocol::ErrorCode::none ? Result<>() : Error(Errc::invalid_argument);
+    TRY(write_all(to_program_,
+                  protocol::response_frame(header.correlation_id, header.api_version, response),
+                  no_deadline));
+    return response.error_code == protocol::ErrorCode::none ? Result<>()
+                                                            : Error(Errc::invalid_argument);
   }
 
   Result<> respond_to(const Slice& frame) {
     codec::Reader reader(frame.from(length_bytes));
     const protocol::RequestHeader header = TRY(protocol::decode_request_header(reader));
-    const WireLog::Message request = TRY(protocol::request_of(header.api_key).decode(reader, header.api_version));
+    const WireLog::Message request =
+        TRY(protocol::request_of(header.api_key).decode(reader, header.api_version));
     if (header.api_key == protocol::ApiKey::sasl_handshake)
-      return begin(header, sasl::mechanism_named(message_as<protocol::SaslHandshakeRequest>(request).mechanism));
+      return begin(header, sasl::mechanism_named(
+                               message_as<protocol::SaslHandshakeRequest>(request).mechanism));
 
-    const Result<std::string> token = step(as_text(message_as<protocol::SaslAuthenticateRequest>(request).auth_bytes));
+    const Result<std::string> token =
+        step(as_text(message_as<protocol::SaslAuthenticateRequest>(request).auth_bytes));
     protocol::SaslAuthenticateResponse response;
     if (token) {
       response.auth_bytes.assign(token->begin(), token->end());
     } else {
       response.error_code = protocol::ErrorCode::sasl_authentication_failed;
-      response.error_message = "Authentication failed: these are not the user and the password of --login";
+      response.error_message =
+          "Authentication failed: these are not the user and the password of --login";
     }
     return send(header, response);
   }
 
   Result<> begin(const protocol::RequestHeader& header, std::optional<sasl::Mechanism> mechanism) {
     if (mechanism == sasl::Mechanism::plain)
-      exchange_ = [this](std::string_view token) { return sasl::check_plain(token, {{"user_" + user_, password_}}); };
+      exchange_ = [this](std::string_view token) {
+        return sasl::check_plain(token, {{"user_" + user_, password_}});
+      };
     if (mechanism && is_scram(*mechanism)) exchange_ = scram_server(*mechanism);
 
-    const protocol::ErrorCode code = exchange_ ? protocol::ErrorCode::none : protocol::ErrorCode::unsupported_sasl_mechanism;
-    TRY(send(header, protocol::SaslHandshakeResponse{code, {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}}));
+    const protocol::ErrorCode code =
+        exchange_ ? protocol::ErrorCode::none : protocol::ErrorCode::unsupported_sasl_mechanism;
+    TRY(send(header,
+             protocol::SaslHandshakeResponse{code, {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}}));
 
     // After a version 0 handshake, each token has only a length prefix.
     while (header.api_version == 0 && !has_logged_in_) {
@@ -92,10 +106,12 @@ class LoginServer {
   }
 
   sasl::ServerExchange scram_server(sasl::Mechanism mechanism) const {
-    const auto find = [this, mechanism](std::string_view user) -> std::optional<sasl::ScramCredential> {
+    const auto find = [this,
+                       mechanism](std::string_view user) -> std::optional<sasl::ScramCredential> {
       if (user != user_) return std::nullopt;
-      return credential_of(mechanism, salt_password(mechanism, password_, "salt", sasl::iterations_min), "salt",
-                           sasl::iterations_min);
+      return credential_of(mechanism,
+                           salt_password(mechanism, password_, "salt", sasl::iterations_min),
+                           "salt", sasl::iterations_min);
     };
     return sasl::ScramServer(mechanism, find, "simulated", "simulated");
   }

@@ -1,4 +1,5 @@
-// The login at the start of a connection to a broker (KIP-43, KIP-152), with the mechanisms of our own broker.
+// The login at the start of a connection to a broker (KIP-43, KIP-152), with the mechanisms of our
+// own broker.
 #pragma once
 
 #include "runtime/network.h"

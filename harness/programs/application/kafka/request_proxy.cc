@@ -4,8 +4,8 @@
 #include <cstring>
 
 #include "base/endian.h"
-#include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/frame.h"
+#include "broker/protocol/messages/api_versions.h"
 #include "harness/programs/application/kafka/request_probes.h"
 #include "harness/programs/application/system.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
@@ -28,14 +28,16 @@ constexpr std::int64_t retries_in_burst = 300;
 
 bool is_worth_keeping(ApiKey api) {
   using enum ApiKey;
-  return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn || api == list_offsets ||
-         api == offset_fetch || api == init_producer_id || api == join_group || api == leave_group;
+  return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn ||
+         api == list_offsets || api == offset_fetch || api == init_producer_id ||
+         api == join_group || api == leave_group;
 }
 
 /// The proxy also reads ApiVersions, which names the client library. A client may first send a
 /// version that is too new, and then retry with an older version.
 bool is_read_by_proxy(const protocol::RequestHeader& header) {
-  const bool is_of_interest = header.api_key == ApiKey::api_versions || probes_of(header.api_key) != nullptr;
+  const bool is_of_interest =
+      header.api_key == ApiKey::api_versions || probes_of(header.api_key) != nullptr;
   return is_of_interest && protocol::api_info(header.api_key).has(header.api_version);
 }
 
@@ -44,21 +46,26 @@ bool is_read_by_proxy(const protocol::RequestHeader& header) {
 bool is_aimed_at(const FaultSpec& fault, ApiKey api) {
   const RequestProbes* aim = probes_named(fault.when);
   if (harness::is_aimed_at(fault, *probes_of(api))) return true;
-  return aim != nullptr && fault.kind == FaultKind::error_response && find_injected_error(aim->api, "") == nullptr;
+  return aim != nullptr && fault.kind == FaultKind::error_response &&
+         find_injected_error(aim->api, "") == nullptr;
 }
 
 /// Returns the error that an error_response fault injects into this request, or nullptr if no error
 /// fits.
-const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange, bool is_carried_out) {
+const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange,
+                               bool is_carried_out) {
   if (fault.kind != FaultKind::error_response) return nullptr;
   const InjectedError* error = find_injected_error(exchange.api, fault.error);
-  return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out) ? error : nullptr;
+  return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out)
+             ? error
+             : nullptr;
 }
 
 /// A refused request must not reach the broker. The proxy sends this substitute instead, so that
 /// the responses keep their order.
 Slice stand_in_for(const protocol::RequestHeader& header) {
-  return concatenate(protocol::request_frame(header.correlation_id, header.client_id, 0, protocol::ApiVersionsRequest()));
+  return concatenate(protocol::request_frame(header.correlation_id, header.client_id, 0,
+                                             protocol::ApiVersionsRequest()));
 }
 
 }  // namespace
@@ -128,16 +135,21 @@ class RequestProxy::Connection final : public ForwardingStream {
   /// Returns nullopt if no fault targets this kind of request, or if the request cannot be parsed.
   /// The broker then responds as Kafka does.
   std::optional<Asked> read_request(const Slice& frame) {
-    if (frame.size() >= 6 && load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
+    if (frame.size() >= 6 &&
+        load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
       seen_.uses_security = true;
 
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
     if (!header || !is_read_by_proxy(*header)) return std::nullopt;
-    Result<WireLog::Message> request = protocol::request_of(header->api_key).decode(reader, header->api_version);
+    Result<WireLog::Message> request =
+        protocol::request_of(header->api_key).decode(reader, header->api_version);
     if (!request) return std::nullopt;
 
-    Exchange exchange{.start = interceptor_.start, .api = header->api_key, .sent = now(), .traits = {header->api_version}};
+    Exchange exchange{.start = interceptor_.start,
+                      .api = header->api_key,
+                      .sent = now(),
+                      .traits = {header->api_version}};
     seen_.wire.read_request(exchange, *request);
     if (probes_of(exchange.api) == nullptr) return std::nullopt;
     return Asked{*header, *std::move(request), std::move(exchange)};
@@ -147,7 +159,8 @@ class RequestProxy::Connection final : public ForwardingStream {
     std::optional<Asked> asked = read_request(frame);
     if (!asked) return write_all(inner(), frame.bytes(), no_deadline);
 
-    for (const ProducedBatch& batch : asked->own.batches) seen_.records_sent += batch.records.size();
+    for (const ProducedBatch& batch : asked->own.batches)
+      seen_.records_sent += batch.records.size();
     if (seen_.records_sent > output_records_max) {
       seen_.failure = too_much_output();
       return Error(Errc::connection_reset);
@@ -168,19 +181,24 @@ class RequestProxy::Connection final : public ForwardingStream {
 
   std::optional<protocol::ErrorCode> refusal_of(const Exchange& exchange) {
     for (const LastingFault& lasting : proxy_.lasting_faults()) {
-      const auto is_unavailable = [&](const ProducedBatch& batch) { return lasting.unavailable->covers(batch.partition); };
+      const auto is_unavailable = [&](const ProducedBatch& batch) {
+        return lasting.unavailable->covers(batch.partition);
+      };
       if (lasting.unavailable && std::ranges::any_of(exchange.batches, is_unavailable))
         return protocol::ErrorCode::not_leader_or_follower;
     }
 
-    const FaultSpec* fault = interceptor_.take_fault(
-        [&](const FaultSpec& one) { return is_aimed_at(one, exchange.api) && error_for(one, exchange, false) != nullptr; });
-    return fault == nullptr ? std::nullopt : std::optional(error_for(*fault, exchange, false)->code);
+    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
+      return is_aimed_at(one, exchange.api) && error_for(one, exchange, false) != nullptr;
+    });
+    return fault == nullptr ? std::nullopt
+                            : std::optional(error_for(*fault, exchange, false)->code);
   }
 
   Result<> send(const Slice& frame, ApiKey api) {
-    const FaultSpec* fault = interceptor_.take_fault(
-        [&](const FaultSpec& one) { return one.kind == FaultKind::half_sent_request && is_aimed_at(one, api); });
+    const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
+      return one.kind == FaultKind::half_sent_request && is_aimed_at(one, api);
+    });
     if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
 
     const std::size_t half = frame.size() / 2;
@@ -220,7 +238,8 @@ class RequestProxy::Connection final : public ForwardingStream {
 
     // No fault aims at a Fetch without records.
     const bool is_empty_fetch = api == ApiKey::fetch && asked.own.offsets.empty();
-    if (api == ApiKey::fetch && !is_empty_fetch) asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
+    if (api == ApiKey::fetch && !is_empty_fetch)
+      asked.kept = &seen_.wire.exchanges.emplace_back(asked.own);
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
 
     // Delay a response only if no other request is pending. Otherwise the delays would add up for a
@@ -232,12 +251,15 @@ class RequestProxy::Connection final : public ForwardingStream {
     }
 
     seen_.wire.read_delivery(asked.exchange(), response, now());
-    const bool is_of_member = api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat || api == ApiKey::sync_group;
-    if (is_of_member && asked.own.error != protocol::ErrorCode::none) seen_.wire.exchanges.push_back(asked.own);
+    const bool is_of_member = api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat ||
+                              api == ApiKey::sync_group;
+    if (is_of_member && asked.own.error != protocol::ErrorCode::none)
+      seen_.wire.exchanges.push_back(asked.own);
 
     if (!was_hit && !asked.refusal && lasting.empty()) return frame;
-    return concatenate(protocol::response_frame(api, asked.header.correlation_id, asked.header.api_version,
-                                                protocol::response_of(api).type, response.get(), no_pause));
+    return concatenate(
+        protocol::response_frame(api, asked.header.correlation_id, asked.header.api_version,
+                                 protocol::response_of(api).type, response.get(), no_pause));
   }
 
   /// Returns whether a fault has hit the response.
@@ -245,8 +267,10 @@ class RequestProxy::Connection final : public ForwardingStream {
     const Exchange& exchange = asked.exchange();
     TRY(reach(probes_of(exchange.api)->after, exchange));
     const FaultSpec* fault = interceptor_.take_fault([&](const FaultSpec& one) {
-      const bool fits_any = one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
-      return is_aimed_at(one, exchange.api) && (fits_any || error_for(one, exchange, true) != nullptr);
+      const bool fits_any =
+          one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
+      return is_aimed_at(one, exchange.api) &&
+             (fits_any || error_for(one, exchange, true) != nullptr);
     });
     if (fault == nullptr) return false;
 
@@ -264,12 +288,13 @@ class RequestProxy::Connection final : public ForwardingStream {
   const std::int32_t broker_;
   // Volatile.
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
-  Slice incoming_;  // The part of a response that the program has not read yet.
+  Slice incoming_;                      // The part of a response that the program has not read yet.
   std::map<std::int32_t, Asked> asked_;  // The pending requests, keyed by correlation id.
 };
 
 void RequestProxy::inject(const FaultSpec& fault) {
-  LastingFault& lasting = lasting_.emplace_back(LastingFault{&fault, after(run_.world.now(), fault.lasts->low)});
+  LastingFault& lasting =
+      lasting_.emplace_back(LastingFault{&fault, after(run_.world.now(), fault.lasts->low)});
   if (fault.kind != FaultKind::throttle) lasting.unavailable = unavailable_by(fault);
 }
 
@@ -296,17 +321,21 @@ UnavailablePartition RequestProxy::unavailable_by(const FaultSpec& fault) const 
   // A broker with old metadata lacks the most recently added partitions, and never a partition in
   // the middle.
   const auto last = static_cast<std::int32_t>(topic->partitions.low - 1);
-  unavailable.index = fault.kind == FaultKind::missing_partition ? last : std::min(unavailable.index, last);
+  unavailable.index =
+      fault.kind == FaultKind::missing_partition ? last : std::min(unavailable.index, last);
   return unavailable;
 }
 
 std::vector<LastingFault> RequestProxy::lasting_faults() const {
   std::vector<LastingFault> in_force = lasting_;
-  std::erase_if(in_force, [&](const LastingFault& one) { return run_.is_over() || one.until <= run_.world.now(); });
+  std::erase_if(in_force, [&](const LastingFault& one) {
+    return run_.is_over() || one.until <= run_.world.now();
+  });
   return in_force;
 }
 
-std::unique_ptr<Stream> RequestProxy::intercept(std::unique_ptr<Stream> to_broker, std::int32_t broker_id) {
+std::unique_ptr<Stream> RequestProxy::intercept(std::unique_ptr<Stream> to_broker,
+                                                std::int32_t broker_id) {
   return std::make_unique<Connection>(*this, std::move(to_broker), broker_id);
 }
 

@@ -18,7 +18,8 @@ void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
     case ApiKey::produce: return use(message_as<ProduceResponse>(response));
     case ApiKey::fetch: return use(message_as<FetchResponse>(response));
     case ApiKey::list_offsets: return use(message_as<ListOffsetsResponse>(response));
-    case ApiKey::offset_for_leader_epoch: return use(message_as<OffsetForLeaderEpochResponse>(response));
+    case ApiKey::offset_for_leader_epoch:
+      return use(message_as<OffsetForLeaderEpochResponse>(response));
     case ApiKey::metadata: return use(message_as<MetadataResponse>(response));
     case ApiKey::find_coordinator: return use(message_as<FindCoordinatorResponse>(response));
     case ApiKey::offset_fetch: return use(message_as<OffsetFetchResponse>(response));
@@ -27,10 +28,12 @@ void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
     case ApiKey::join_group: return use(message_as<JoinGroupResponse>(response));
     case ApiKey::sync_group: return use(message_as<SyncGroupResponse>(response));
     case ApiKey::heartbeat: return use(message_as<HeartbeatResponse>(response));
-    case ApiKey::consumer_group_heartbeat: return use(message_as<ConsumerGroupHeartbeatResponse>(response));
+    case ApiKey::consumer_group_heartbeat:
+      return use(message_as<ConsumerGroupHeartbeatResponse>(response));
     case ApiKey::leave_group: return use(message_as<LeaveGroupResponse>(response));
     case ApiKey::init_producer_id: return use(message_as<InitProducerIdResponse>(response));
-    case ApiKey::add_partitions_to_txn: return use(message_as<AddPartitionsToTxnResponse>(response));
+    case ApiKey::add_partitions_to_txn:
+      return use(message_as<AddPartitionsToTxnResponse>(response));
     case ApiKey::add_offsets_to_txn: return use(message_as<AddOffsetsToTxnResponse>(response));
     case ApiKey::end_txn: return use(message_as<EndTxnResponse>(response));
     default: return;
@@ -55,7 +58,8 @@ ErrorCode error_in(const Part& part) {
   if constexpr (requires { part.topics; }) search(part.topics);
   if constexpr (requires { part.partitions; }) search(part.partitions);
   if constexpr (requires { part.coordinators; }) search(part.coordinators);
-  if constexpr (requires { part.results_by_topic_v3_and_below; }) search(part.results_by_topic_v3_and_below);
+  if constexpr (requires { part.results_by_topic_v3_and_below; })
+    search(part.results_by_topic_v3_and_below);
   if constexpr (requires { part.results_by_partition; }) search(part.results_by_partition);
   return found;
 }
@@ -72,12 +76,16 @@ void fail_partition(protocol::ListOffsetsResponse::Topic::Partition& partition, 
   partition = {.partition_index = partition.partition_index, .error_code = code};
 }
 
-void fail_partition(protocol::OffsetForLeaderEpochResponse::Topic::Partition& partition, ErrorCode code) {
+void fail_partition(protocol::OffsetForLeaderEpochResponse::Topic::Partition& partition,
+                    ErrorCode code) {
   partition = {.error_code = code, .partition = partition.partition};
 }
 
 void fail_partition(protocol::OffsetFetchResponse::Topic::Partition& partition, ErrorCode code) {
-  partition = {.partition_index = partition.partition_index, .committed_offset = -1, .metadata = "", .error_code = code};
+  partition = {.partition_index = partition.partition_index,
+               .committed_offset = -1,
+               .metadata = "",
+               .error_code = code};
 }
 
 template <class Topics>
@@ -87,7 +95,8 @@ void fail_partitions(Topics& topics, ErrorCode code) {
   }
 }
 
-void fail_produce(const protocol::ProduceRequest& request, protocol::ProduceResponse& response, ErrorCode code) {
+void fail_produce(const protocol::ProduceRequest& request, protocol::ProduceResponse& response,
+                  ErrorCode code) {
   response = {};
   for (const auto& topic : request.topic_data) {
     auto& failed = response.responses.emplace_back();
@@ -103,7 +112,8 @@ void fail_produce(const protocol::ProduceRequest& request, protocol::ProduceResp
 }
 
 void fail_fetch(protocol::FetchResponse& response, ErrorCode code) {
-  const bool is_of_session = code == ErrorCode::fetch_session_id_not_found || code == ErrorCode::invalid_fetch_session_epoch;
+  const bool is_of_session = code == ErrorCode::fetch_session_id_not_found ||
+                             code == ErrorCode::invalid_fetch_session_epoch;
   if (!is_of_session) return fail_partitions(response.responses, code);
   response = {};
   response.error_code = code;
@@ -114,12 +124,14 @@ void fail_commit(const Request& request, Response& response, ErrorCode code) {
   response = {};
   for (const auto& topic : request.topics) {
     response.topics.push_back({topic.name, {}, topic.topic_id});
-    for (const auto& partition : topic.partitions) response.topics.back().partitions.push_back({partition.partition_index, code});
+    for (const auto& partition : topic.partitions)
+      response.topics.back().partitions.push_back({partition.partition_index, code});
   }
 }
 
 // Before version 2 the response has no top-level error code.
-void fail_offset_fetch(protocol::OffsetFetchResponse& response, protocol::Version version, ErrorCode code) {
+void fail_offset_fetch(protocol::OffsetFetchResponse& response, protocol::Version version,
+                       ErrorCode code) {
   const bool is_of_partitions = version < 2 || code == ErrorCode::unstable_offset_commit;
   const auto fail = [&](auto& group) {
     if (is_of_partitions) return fail_partitions(group.topics, code);
@@ -141,17 +153,19 @@ void fail_find_coordinator(protocol::FindCoordinatorResponse& response, ErrorCod
 }
 
 // Handles only versions up to 3, because only brokers send later versions.
-void fail_add_partitions(const protocol::AddPartitionsToTxnRequest& request, protocol::AddPartitionsToTxnResponse& response,
-                         ErrorCode code) {
+void fail_add_partitions(const protocol::AddPartitionsToTxnRequest& request,
+                         protocol::AddPartitionsToTxnResponse& response, ErrorCode code) {
   response = {};
   for (const auto& topic : request.v3_and_below_topics) {
     auto& failed = response.results_by_topic_v3_and_below.emplace_back();
     failed.name = topic.name;
-    for (const std::int32_t index : topic.partitions) failed.results_by_partition.push_back({index, code});
+    for (const std::int32_t index : topic.partitions)
+      failed.results_by_partition.push_back({index, code});
   }
 }
 
-void hide_in_metadata(protocol::MetadataResponse::Topic& topic, const UnavailablePartition& unavailable) {
+void hide_in_metadata(protocol::MetadataResponse::Topic& topic,
+                      const UnavailablePartition& unavailable) {
   using Partition = protocol::MetadataResponse::Topic::Partition;
   if (unavailable.kind == FaultKind::missing_topic) {
     topic.error_code = ErrorCode::unknown_topic_or_partition;
@@ -160,7 +174,8 @@ void hide_in_metadata(protocol::MetadataResponse::Topic& topic, const Unavailabl
     return;
   }
 
-  const auto partition = std::ranges::find(topic.partitions, unavailable.index, &Partition::partition_index);
+  const auto partition =
+      std::ranges::find(topic.partitions, unavailable.index, &Partition::partition_index);
   if (partition == topic.partitions.end()) return;
   if (unavailable.kind == FaultKind::missing_partition) {
     topic.partitions.erase(partition);
@@ -178,23 +193,31 @@ ErrorCode first_error(ApiKey api, const WireLog::Message& response) {
   return found;
 }
 
-void give_error(ApiKey api, protocol::Version version, const WireLog::Message& request, const WireLog::Message& response,
-                ErrorCode code) {
+void give_error(ApiKey api, protocol::Version version, const WireLog::Message& request,
+                const WireLog::Message& response, ErrorCode code) {
   using namespace protocol;
   switch (api) {
-    case ApiKey::produce: return fail_produce(message_as<ProduceRequest>(request), message_as<ProduceResponse>(response), code);
+    case ApiKey::produce:
+      return fail_produce(message_as<ProduceRequest>(request),
+                          message_as<ProduceResponse>(response), code);
     case ApiKey::fetch: return fail_fetch(message_as<FetchResponse>(response), code);
-    case ApiKey::list_offsets: return fail_partitions(message_as<ListOffsetsResponse>(response).topics, code);
-    case ApiKey::offset_for_leader_epoch: return fail_partitions(message_as<OffsetForLeaderEpochResponse>(response).topics, code);
-    case ApiKey::offset_fetch: return fail_offset_fetch(message_as<OffsetFetchResponse>(response), version, code);
-    case ApiKey::find_coordinator: return fail_find_coordinator(message_as<FindCoordinatorResponse>(response), code);
+    case ApiKey::list_offsets:
+      return fail_partitions(message_as<ListOffsetsResponse>(response).topics, code);
+    case ApiKey::offset_for_leader_epoch:
+      return fail_partitions(message_as<OffsetForLeaderEpochResponse>(response).topics, code);
+    case ApiKey::offset_fetch:
+      return fail_offset_fetch(message_as<OffsetFetchResponse>(response), version, code);
+    case ApiKey::find_coordinator:
+      return fail_find_coordinator(message_as<FindCoordinatorResponse>(response), code);
     case ApiKey::offset_commit:
-      return fail_commit(message_as<OffsetCommitRequest>(request), message_as<OffsetCommitResponse>(response), code);
+      return fail_commit(message_as<OffsetCommitRequest>(request),
+                         message_as<OffsetCommitResponse>(response), code);
     case ApiKey::txn_offset_commit:
-      return fail_commit(message_as<TxnOffsetCommitRequest>(request), message_as<TxnOffsetCommitResponse>(response), code);
+      return fail_commit(message_as<TxnOffsetCommitRequest>(request),
+                         message_as<TxnOffsetCommitResponse>(response), code);
     case ApiKey::add_partitions_to_txn:
-      return fail_add_partitions(message_as<AddPartitionsToTxnRequest>(request), message_as<AddPartitionsToTxnResponse>(response),
-                                 code);
+      return fail_add_partitions(message_as<AddPartitionsToTxnRequest>(request),
+                                 message_as<AddPartitionsToTxnResponse>(response), code);
     default: break;
   }
 
@@ -209,7 +232,8 @@ void give_error(ApiKey api, protocol::Version version, const WireLog::Message& r
 }
 
 void give_throttle_time(ApiKey api, const WireLog::Message& response, Duration time) {
-  const auto milliseconds = static_cast<std::int32_t>(std::clamp<std::int64_t>(time / 1ms, 1, INT32_MAX));
+  const auto milliseconds =
+      static_cast<std::int32_t>(std::clamp<std::int64_t>(time / 1ms, 1, INT32_MAX));
   visit_response(api, response, [&](auto& typed) { typed.throttle_time_ms = milliseconds; });
 }
 
@@ -218,7 +242,8 @@ bool UnavailablePartition::covers(const std::string& partition) const {
   return partition == topic + "-" + std::to_string(index);
 }
 
-void hide_partition(ApiKey api, const WireLog::Message& response, const UnavailablePartition& unavailable, const WireLog& wire) {
+void hide_partition(ApiKey api, const WireLog::Message& response,
+                    const UnavailablePartition& unavailable, const WireLog& wire) {
   using namespace protocol;
   const auto hide = [&](auto& topic, const std::string& name, const Uuid& id, auto index) {
     for (auto& partition : topic.partitions) {

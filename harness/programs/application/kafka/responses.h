@@ -25,7 +25,8 @@ void give_throttle_time(protocol::ApiKey api, const WireLog::Message& response, 
 
 /// One partition, or its whole topic, that programs cannot use for a while.
 struct UnavailablePartition {
-  FaultKind kind = FaultKind::no_leader;  // The kind is no_leader, missing_topic or missing_partition.
+  /// The kind is no_leader, missing_topic or missing_partition.
+  FaultKind kind = FaultKind::no_leader;
   std::string topic;
   std::int32_t index = 0;
 
@@ -35,7 +36,7 @@ struct UnavailablePartition {
 
 /// Marks the partition as unavailable in Metadata, and fails each read of it with
 /// NOT_LEADER_OR_FOLLOWER. `wire` provides the topic ids.
-void hide_partition(protocol::ApiKey api, const WireLog::Message& response, const UnavailablePartition& unavailable,
-                    const WireLog& wire);
+void hide_partition(protocol::ApiKey api, const WireLog::Message& response,
+                    const UnavailablePartition& unavailable, const WireLog& wire);
 
 }  // namespace faultline::harness

@@ -22,17 +22,22 @@ constexpr std::size_t library_bytes_max = 100;
 std::vector<protocol::BatchView> batches_in(const codec::Records& records) {
   std::vector<protocol::BatchView> batches;
   protocol::BatchIterator iterator(records.joined());
-  for (auto batch = iterator.next(); batch && *batch; batch = iterator.next()) batches.push_back(**batch);
+  for (auto batch = iterator.next(); batch && *batch; batch = iterator.next())
+    batches.push_back(**batch);
   return batches;
 }
 
-void raise_timeout(Duration& longest, std::int32_t milliseconds) { longest = std::max<Duration>(longest, milliseconds * 1ms); }
+void raise_timeout(Duration& longest, std::int32_t milliseconds) {
+  longest = std::max<Duration>(longest, milliseconds * 1ms);
+}
 
 }  // namespace
 
-std::string WireLog::partition_name(const std::string& topic, const Uuid& id, std::int32_t index) const {
+std::string WireLog::partition_name(const std::string& topic, const Uuid& id,
+                                    std::int32_t index) const {
   const auto known = topics_.find(id);
-  return (topic.empty() && known != topics_.end() ? known->second : topic) + "-" + std::to_string(index);
+  return (topic.empty() && known != topics_.end() ? known->second : topic) + "-" +
+         std::to_string(index);
 }
 
 std::int64_t WireLog::committed_offset(const std::string& partition) const {
@@ -41,7 +46,8 @@ std::int64_t WireLog::committed_offset(const std::string& partition) const {
 }
 
 bool WireLog::has_fetched_from(const std::string& partition) const {
-  return std::ranges::any_of(positions, [&](const auto& entry) { return entry.first.second == partition; });
+  return std::ranges::any_of(positions,
+                             [&](const auto& entry) { return entry.first.second == partition; });
 }
 
 Time WireLog::last_transfer() const {
@@ -54,7 +60,8 @@ Time WireLog::last_transfer() const {
 }
 
 std::string WireLog::library_text() const {
-  return libraries_.empty() ? "the client library" : fmt::format("the client library ({})", fmt::join(libraries_, " or "));
+  return libraries_.empty() ? "the client library"
+                            : fmt::format("the client library ({})", fmt::join(libraries_, " or "));
 }
 
 template <class Request>
@@ -64,7 +71,8 @@ void WireLog::read_commit(Exchange& exchange, const Request& request) {
   for (const auto& topic : request.topics) {
     for (const auto& partition : topic.partitions)
       exchange.offsets.push_back(
-          {partition_name(topic.name, topic.topic_id, partition.partition_index), 0, partition.committed_offset});
+          {partition_name(topic.name, topic.topic_id, partition.partition_index), 0,
+           partition.committed_offset});
   }
 }
 
@@ -78,8 +86,8 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) const {
       const std::string name = partition_name(topic.name, topic.topic_id, partition.index);
       for (const protocol::BatchView& batch : batches_in(partition.records)) {
         exchange.traits.has_producer_id = batch.producer_id() >= 0;
-        ProducedBatch& noted = exchange.batches.emplace_back(
-            ProducedBatch{name, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()});
+        ProducedBatch& noted = exchange.batches.emplace_back(ProducedBatch{
+            name, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()});
 
         const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
         if (!records) continue;
@@ -100,7 +108,8 @@ void WireLog::read_fetch(Exchange& exchange, const Message& request) {
   reads_uncommitted = reads_uncommitted || fetch.isolation_level == 0;
   for (const auto& topic : fetch.topics) {
     for (const auto& partition : topic.partitions) {
-      const Reader reader{exchange.start, partition_name(topic.topic, topic.topic_id, partition.partition)};
+      const Reader reader{exchange.start,
+                          partition_name(topic.topic, topic.topic_id, partition.partition)};
       const std::int64_t previous = std::exchange(positions[reader].next, partition.fetch_offset);
       if (previous < 0) positions[reader].first = partition.fetch_offset;
       if (previous >= 0 && partition.fetch_offset >= previous) continue;
@@ -108,8 +117,10 @@ void WireLog::read_fetch(Exchange& exchange, const Message& request) {
       // A process cannot know which offsets other processes have committed since its own last
       // OffsetFetch.
       const auto told = known_commits_.find(reader);
-      const std::int64_t known = told != known_commits_.end() ? told->second : committed_offset(reader.second);
-      if (partition.fetch_offset < known) rewinds.push_back({exchange.sent, reader.second, known, partition.fetch_offset});
+      const std::int64_t known =
+          told != known_commits_.end() ? told->second : committed_offset(reader.second);
+      if (partition.fetch_offset < known)
+        rewinds.push_back({exchange.sent, reader.second, known, partition.fetch_offset});
     }
   }
 }
@@ -119,16 +130,23 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
   switch (exchange.api) {
     case ApiKey::produce: read_produce(exchange, request); break;
     case ApiKey::fetch: read_fetch(exchange, request); break;
-    case ApiKey::offset_commit: read_commit(exchange, message_as<OffsetCommitRequest>(request)); break;
-    case ApiKey::txn_offset_commit: read_commit(exchange, message_as<TxnOffsetCommitRequest>(request)); break;
-    case ApiKey::offset_fetch: exchange.traits.requires_stable = message_as<OffsetFetchRequest>(request).require_stable; break;
+    case ApiKey::offset_commit:
+      read_commit(exchange, message_as<OffsetCommitRequest>(request));
+      break;
+    case ApiKey::txn_offset_commit:
+      read_commit(exchange, message_as<TxnOffsetCommitRequest>(request));
+      break;
+    case ApiKey::offset_fetch:
+      exchange.traits.requires_stable = message_as<OffsetFetchRequest>(request).require_stable;
+      break;
     case ApiKey::end_txn: exchange.commits = message_as<EndTxnRequest>(request).committed; break;
     case ApiKey::join_group:
       raise_timeout(timeouts.session, message_as<JoinGroupRequest>(request).session_timeout_ms);
       raise_timeout(timeouts.rebalance, message_as<JoinGroupRequest>(request).rebalance_timeout_ms);
       break;
     case ApiKey::consumer_group_heartbeat:
-      raise_timeout(timeouts.rebalance, message_as<ConsumerGroupHeartbeatRequest>(request).rebalance_timeout_ms);
+      raise_timeout(timeouts.rebalance,
+                    message_as<ConsumerGroupHeartbeatRequest>(request).rebalance_timeout_ms);
       break;
     case ApiKey::init_producer_id: {
       const auto& init = message_as<InitProducerIdRequest>(request);
@@ -138,13 +156,16 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
     }
     case ApiKey::list_offsets:
       for (const auto& topic : message_as<ListOffsetsRequest>(request).topics) {
-        for (const auto& partition : topic.partitions) exchange.asks_for_end = exchange.asks_for_end || partition.timestamp == -1;
+        for (const auto& partition : topic.partitions)
+          exchange.asks_for_end = exchange.asks_for_end || partition.timestamp == -1;
       }
       break;
     case ApiKey::api_versions: {
       const auto& versions = message_as<ApiVersionsRequest>(request);
-      const std::string library = versions.client_software_name + " " + versions.client_software_version;
-      const bool is_named = !versions.client_software_name.empty() && library.size() <= library_bytes_max;
+      const std::string library =
+          versions.client_software_name + " " + versions.client_software_version;
+      const bool is_named =
+          !versions.client_software_name.empty() && library.size() <= library_bytes_max;
       if (is_named && libraries_.size() < libraries_max) libraries_.insert(library);
       break;
     }
@@ -158,7 +179,8 @@ void WireLog::note_committed(const std::vector<OffsetSpan>& offsets, Time sent) 
   for (const OffsetSpan& span : offsets) {
     Commit& commit = committed[span.partition];
     if (sent < commit.sent) continue;
-    if (span.end < commit.offset) rewinds.push_back({sent, span.partition, commit.offset, span.end, true});
+    if (span.end < commit.offset)
+      rewinds.push_back({sent, span.partition, commit.offset, span.end, true});
     commit = {span.end, sent};
   }
 }
@@ -168,8 +190,10 @@ void WireLog::read_fetched(Exchange& exchange, const Message& response) {
     for (const auto& partition : topic.partitions) {
       const std::vector<protocol::BatchView> batches = batches_in(partition.records);
       if (batches.empty()) continue;
-      const std::string name = partition_name(topic.topic, topic.topic_id, partition.partition_index);
-      const std::int64_t first = std::max(batches.front().base_offset(), positions[{exchange.start, name}].next);
+      const std::string name =
+          partition_name(topic.topic, topic.topic_id, partition.partition_index);
+      const std::int64_t first =
+          std::max(batches.front().base_offset(), positions[{exchange.start, name}].next);
       exchange.offsets.push_back({name, first, batches.back().next_offset()});
     }
   }
@@ -181,9 +205,11 @@ void WireLog::read_stored_offsets(Exchange& exchange, const Message& response) {
     for (const auto& topic : topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code != ErrorCode::none) continue;
-        const std::string name = partition_name(topic.name, topic.topic_id, partition.partition_index);
+        const std::string name =
+            partition_name(topic.name, topic.topic_id, partition.partition_index);
         exchange.offsets.push_back({name, 0, partition.committed_offset});
-        if (partition.committed_offset > committed_offset(name)) committed[name].offset = partition.committed_offset;
+        if (partition.committed_offset > committed_offset(name))
+          committed[name].offset = partition.committed_offset;
       }
     }
   };
@@ -199,7 +225,8 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
   switch (exchange.api) {
     case ApiKey::metadata:
       for (const auto& topic : message_as<MetadataResponse>(response).topics) {
-        if (topic.name && topic.error_code == ErrorCode::none) topics_[topic.topic_id] = *topic.name;
+        if (topic.name && topic.error_code == ErrorCode::none)
+          topics_[topic.topic_id] = *topic.name;
       }
       return;
     case ApiKey::fetch: return read_fetched(exchange, response);
@@ -207,17 +234,20 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
     case ApiKey::list_offsets:
       for (const auto& topic : message_as<ListOffsetsResponse>(response).topics) {
         for (const auto& partition : topic.partitions)
-          exchange.offsets.push_back({partition_name(topic.name, {}, partition.partition_index), 0, partition.offset});
+          exchange.offsets.push_back(
+              {partition_name(topic.name, {}, partition.partition_index), 0, partition.offset});
       }
       return;
     case ApiKey::offset_commit:
       if (exchange.was_carried_out) note_committed(exchange.offsets, exchange.sent);
       return;
     case ApiKey::txn_offset_commit:
-      if (exchange.was_carried_out) std::ranges::copy(exchange.offsets, std::back_inserter(in_transaction_[exchange.start]));
+      if (exchange.was_carried_out)
+        std::ranges::copy(exchange.offsets, std::back_inserter(in_transaction_[exchange.start]));
       return;
     case ApiKey::end_txn:
-      if (exchange.was_carried_out && exchange.commits) note_committed(in_transaction_[exchange.start], exchange.sent);
+      if (exchange.was_carried_out && exchange.commits)
+        note_committed(in_transaction_[exchange.start], exchange.sent);
       if (exchange.was_carried_out) in_transaction_.erase(exchange.start);
       return;
     default: return;
@@ -241,10 +271,12 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
   if (exchange.api == ApiKey::produce) read_batch_errors(exchange, response);
   if (exchange.error != ErrorCode::none) return;
 
-  const bool tells_commit = exchange.api == ApiKey::offset_commit || exchange.api == ApiKey::offset_fetch;
+  const bool tells_commit =
+      exchange.api == ApiKey::offset_commit || exchange.api == ApiKey::offset_fetch;
   for (const OffsetSpan& span : exchange.offsets) {
     if (tells_commit) known_commits_[{exchange.start, span.partition}] = span.end;
-    if (exchange.api == ApiKey::fetch) positions[{exchange.start, span.partition}].received = span.end;
+    if (exchange.api == ApiKey::fetch)
+      positions[{exchange.start, span.partition}].received = span.end;
   }
 }
 

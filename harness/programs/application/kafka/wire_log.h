@@ -1,7 +1,8 @@
 // WireLog records a program's requests to the cluster and the responses, decoded from the bytes of
 // its connections.
 //
-// The wire shows what was fetched, produced and committed. It does not show what a library has handed to the program's own code.
+// The wire shows what was fetched, produced and committed. It does not show what a library has
+// handed to the program's own code.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,9 @@
 namespace faultline::harness {
 
 /// Returns "orders" for "orders-0".
-inline std::string topic_in(const std::string& partition) { return partition.substr(0, partition.rfind('-')); }
+inline std::string topic_in(const std::string& partition) {
+  return partition.substr(0, partition.rfind('-'));
+}
 
 /// A range of offsets in one partition, such as "in-0". Commits and offset lookups set only the
 /// end.
@@ -50,7 +53,9 @@ struct Exchange {
   protocol::ApiKey api{};
   Time sent{};
   std::optional<Time> responded{};  // The time at which the program received the response.
-  bool was_carried_out = false;  // Whether the broker responded without an error, even if the program never received that response.
+  /// Whether the broker responded without an error, even if the program never received that
+  /// response.
+  bool was_carried_out = false;
   protocol::ErrorCode error{};  // The first error code in the response that the program received.
   RequestTraits traits{};
   std::vector<OffsetSpan> offsets{};
@@ -60,8 +65,12 @@ struct Exchange {
   bool asks_for_end = false;    // Applies to ListOffsets.
   bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
 
-  bool is_commit() const { return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit; }
-  bool is_acknowledged() const { return (responded || acks == 0) && error == protocol::ErrorCode::none; }
+  bool is_commit() const {
+    return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit;
+  }
+  bool is_acknowledged() const {
+    return (responded || acks == 0) && error == protocol::ErrorCode::none;
+  }
   bool has_acknowledged(const ProducedBatch& batch) const {
     return (responded || acks == 0) && batch.error == protocol::ErrorCode::none;
   }
@@ -147,7 +156,8 @@ class WireLog {
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;
-  std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;  // The key is the index of the process start.
+  /// The key is the index of the process start.
+  std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;
   /// The committed offsets that each process has learned from responses.
   std::map<Reader, std::int64_t> known_commits_;
   std::set<std::string> libraries_;

@@ -35,18 +35,20 @@ std::vector<FaultForm> restarts_of(const std::string& server, const Moment& mome
   const FaultForm power_loss{make.fault(FaultKind::power_loss, server)};
   const FaultForm restart{make.fault(FaultKind::stop, server)};
   if (moment.is_after) return {power_loss, restart};
-  return {{make.away(server, outage_time)}, restart, power_loss, {make.away(server, short_fault_time)}};
+  return {
+      {make.away(server, outage_time)}, restart, power_loss, {make.away(server, short_fault_time)}};
 }
 
 /// A program that follows a database's log sends no requests to that database. So the fault hits
 /// the database when the program writes to another server.
-std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment, const FaultSetting& setting) {
+std::vector<FaultForm> restarts_of_silent_servers(const Moment& moment,
+                                                  const FaultSetting& setting) {
   std::vector<FaultForm> forms;
   for (const Program& server : spec_of(setting.fault_free).programs) {
     const std::string node = server.nodes().front();
     const bool is_used = std::ranges::count(setting.baseline.calls, node, &ServerCall::server) > 0;
-    const bool has_moments =
-        std::ranges::any_of(setting.baseline.moments, [&](const auto& one) { return one.first.second == node; });
+    const bool has_moments = std::ranges::any_of(
+        setting.baseline.moments, [&](const auto& one) { return one.first.second == node; });
     if (is_used && !has_moments && moment.request->purpose == Purpose::write)
       std::ranges::move(restarts_of(node, moment), std::back_inserter(forms));
   }
@@ -66,12 +68,15 @@ std::vector<FaultForm> http_errors(const Moment& moment) {
   return forms;
 }
 
-std::vector<FaultForm> faults_of_process(Aim aim, const FaultMaker& make, const FaultSetting& setting) {
+std::vector<FaultForm> faults_of_process(Aim aim, const FaultMaker& make,
+                                         const FaultSetting& setting) {
   if (aim == Aim::sigterm) return {{make.fault(FaultKind::stop, actor)}};
-  if (aim == Aim::pause) return {{make.lasting(FaultKind::pause, actor, beyond_session(setting.baseline))}};
+  if (aim == Aim::pause)
+    return {{make.lasting(FaultKind::pause, actor, beyond_session(setting.baseline))}};
 
   std::vector<FaultForm> forms{{make.fault(FaultKind::kill, actor)}};
-  if (setting.has_fatal_faults && !setting.program.real_time) forms.push_back({make.fault(FaultKind::wipe, actor)});
+  if (setting.has_fatal_faults && !setting.program.real_time)
+    forms.push_back({make.fault(FaultKind::wipe, actor)});
   return forms;
 }
 
@@ -82,13 +87,16 @@ std::span<const AimedKind> aimed_kinds() { return all_aimed_kinds; }
 std::vector<FaultForm> forms_of(Aim aim, const Moment& moment, const FaultSetting& setting) {
   const FaultMaker make(moment);
   const bool is_of_process = aim == Aim::kill || aim == Aim::sigterm || aim == Aim::pause;
-  if (is_of_process && moment.request->purpose != Purpose::lookup) return faults_of_process(aim, make, setting);
-  if (aim == Aim::lost_response && moment.is_after) return {{make.fault(FaultKind::lost_response, actor)}};
+  if (is_of_process && moment.request->purpose != Purpose::lookup)
+    return faults_of_process(aim, make, setting);
+  if (aim == Aim::lost_response && moment.is_after)
+    return {{make.fault(FaultKind::lost_response, actor)}};
   if (aim == Aim::late_response && moment.is_after)
     return {{FaultMaker::with_latency(make.fault(FaultKind::late_response, actor), late_by)}};
 
   if (moment.server.empty())
-    return aim == Aim::server_down ? restarts_of_silent_servers(moment, setting) : broker_forms_of(aim, moment, setting);
+    return aim == Aim::server_down ? restarts_of_silent_servers(moment, setting)
+                                   : broker_forms_of(aim, moment, setting);
   if (aim == Aim::server_down) return restarts_of(moment.server, moment);
   return aim == Aim::error_response ? http_errors(moment) : std::vector<FaultForm>();
 }

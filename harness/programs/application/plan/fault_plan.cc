@@ -45,7 +45,8 @@ void take_turns(std::vector<PlannedRun>& runs, const Queues& queues, bool in_rou
   constexpr std::size_t scale = 1'000'000;
   std::multimap<std::size_t, const PlannedRun*> by_turn;
   for (const auto& [aim, queue] : queues) {
-    for (std::size_t i = 0; i < queue.size(); ++i) by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
+    for (std::size_t i = 0; i < queue.size(); ++i)
+      by_turn.emplace(in_rounds ? i : i * scale / queue.size(), &queue[i]);
   }
   for (const auto& [turn, run] : by_turn) {
     if (run->aim == Aim::random || std::ranges::count(runs, *run) == 0) runs.push_back(*run);
@@ -75,10 +76,12 @@ class Planner {
     for (const Aim aim : aims_) add_required(aim);
     queues_[Aim::pairs] = pairs.required;
 
-    // The kills after and before a COMMIT or a call find most mistakes, and give the shortest explanations.
+    // The kills after and before a COMMIT or a call find most mistakes, and give the shortest
+    // explanations.
     const std::vector<PlannedRun>& kills = queues_[Aim::kill];
     const bool writes_to_server = !of_data_.empty() && !of_data_.front().server.empty();
-    if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty()) plan.runs = {kills[0], kills[1]};
+    if (writes_to_server && kills.size() >= 2 && queues_[std::nullopt].empty())
+      plan.runs = {kills[0], kills[1]};
     take_turns(plan.runs, std::exchange(queues_, {}), true);
     plan.required = plan.runs.size();
 
@@ -94,11 +97,13 @@ class Planner {
  private:
   void add_moment(const Moment& moment) {
     const Purpose purpose = moment.request->purpose;
-    const bool moves_data = purpose != Purpose::other && (moment.is_after || purpose != Purpose::fetch);
+    const bool moves_data =
+        purpose != Purpose::other && (moment.is_after || purpose != Purpose::fetch);
     if (moment.times_in(baseline_) != nullptr) (moves_data ? of_data_ : others_).push_back(moment);
   }
 
-  void add(Aim aim, FaultForm form, const Moment& moment, Occurrence occurrence, bool has_irregular_input = false) {
+  void add(Aim aim, FaultForm form, const Moment& moment, Occurrence occurrence,
+           bool has_irregular_input = false) {
     const Observation& baseline = has_irregular_input ? *irregular_ : baseline_;
     if (moment.times_in(baseline) == nullptr) return;
     const AimedTime time = time_of(occurrence, moment, baseline);
@@ -116,7 +121,9 @@ class Planner {
     }
   }
 
-  bool has_irregular_finding() const { return irregular_->lacks_output || !irregular_->output_from_aborted.empty(); }
+  bool has_irregular_finding() const {
+    return irregular_->lacks_output || !irregular_->output_from_aborted.empty();
+  }
   bool can_compare_irregular() const {
     return irregular_ != nullptr && !has_irregular_finding() && !irregular_->depends_on_offsets;
   }
@@ -124,8 +131,8 @@ class Planner {
   // A baseline run has no verdict and no report page, so a baseline that showed a problem is
   // repeated as an ordinary run.
   void add_findings_of_baselines() {
-    const bool has_failed_assertion =
-        std::ranges::any_of(baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
+    const bool has_failed_assertion = std::ranges::any_of(
+        baseline_.assertions, [](const auto& one) { return one.second.has_failed; });
     if (has_failed_assertion || !crashes_in(baseline_).empty() || !baseline_.wire.rewinds.empty())
       queues_[std::nullopt].push_back({});
     if (irregular_ != nullptr && has_irregular_finding())
@@ -137,8 +144,9 @@ class Planner {
   bool is_covered_by_commit(Aim aim, const Moment& moment) const {
     const bool is_of_process = aim == Aim::kill || aim == Aim::pause;
     if (!is_of_process || moment.request != &request_kinds::sql_write) return false;
-    return std::ranges::none_of(baseline_.calls,
-                                [&](const ServerCall& call) { return call.kind == moment.request && call.has_taken_effect; });
+    return std::ranges::none_of(baseline_.calls, [&](const ServerCall& call) {
+      return call.kind == moment.request && call.has_taken_effect;
+    });
   }
 
   /// Returns one moment for each request that transfers data. The moment is before or after the
@@ -147,8 +155,8 @@ class Planner {
     std::vector<Moment> moments;
     for (const Moment& moment : of_data_.empty() ? others_ : of_data_) {
       if (forms_of(aim, moment, setting_).empty() || is_covered_by_commit(aim, moment)) continue;
-      const bool has_request =
-          !moments.empty() && moments.back().request == moment.request && moments.back().server == moment.server;
+      const bool has_request = !moments.empty() && moments.back().request == moment.request &&
+                               moments.back().server == moment.server;
       if (!has_request || needs_both_sides(aim, moment)) {
         moments.push_back(moment);
       } else if (moment.is_after == prefers_after(aim)) {
@@ -169,20 +177,24 @@ class Planner {
     if (aim != Aim::kill) return;
 
     // A program that has not committed yet starts from its auto.offset.reset.
-    const auto fetch = std::ranges::find(moments, Purpose::fetch, [](const Moment& one) { return one.request->purpose; });
+    const auto fetch = std::ranges::find(moments, Purpose::fetch,
+                                         [](const Moment& one) { return one.request->purpose; });
     if (fetch != moments.end()) add_round(aim, {fetch, 1}, Occurrence::first, 1);
     add_round(aim, std::span(moments).first(1), Occurrence::last, SIZE_MAX);
-    if (can_compare_irregular()) add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
+    if (can_compare_irregular())
+      add_round(aim, std::span(moments).first(1), Occurrence::busiest, 1, true);
   }
 
   // A client handles the errors of each request type separately. So every request type is tested
   // with one error code before any type gets a second code.
   void add_error_codes() {
     std::multimap<std::size_t, std::tuple<FaultForm, Moment, Occurrence>> by_round;
-    for (const auto& [moments, occurrence] : {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
+    for (const auto& [moments, occurrence] :
+         {std::pair(&others_, Occurrence::first), {&of_data_, Occurrence::busiest}}) {
       for (const Moment& moment : *moments) {
         const std::vector<FaultForm> forms = forms_of(Aim::error_response, moment, setting_);
-        for (std::size_t i = 0; i < forms.size(); ++i) by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
+        for (std::size_t i = 0; i < forms.size(); ++i)
+          by_round.emplace(i, std::tuple(forms[i], moment, occurrence));
       }
     }
 
@@ -208,7 +220,8 @@ class Planner {
 
   void add_family(Chaos& chaos, Aim aim, const FaultSpec& fault, bool waits) const {
     FaultFamily family{fault, fault.kind};
-    if (family.lasts) family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
+    if (family.lasts)
+      family.lasts = {{100ms, std::min(family.lasts->high, random_fault_length_max)}};
     if (family.latency) family.latency->low = std::min<Duration>(family.latency->low, 100ms);
     family.restart_after.reset();
     if (!waits) {
@@ -217,7 +230,8 @@ class Planner {
       if (family.node == actor) family.node = "clients";
       if (family.node == subject) family.node = "brokers";
     }
-    std::string name = std::string(aimed_kinds()[static_cast<std::size_t>(aim)].name) + (waits ? " " + family.when : "");
+    std::string name = std::string(aimed_kinds()[static_cast<std::size_t>(aim)].name) +
+                       (waits ? " " + family.when : "");
     std::ranges::replace(name, ' ', '-');
     chaos.families.emplace(name, family);
   }
@@ -227,8 +241,8 @@ class Planner {
   Scenario random_scenario() const {
     Scenario scenario = setting_.fault_free;
     scenario.swarm = {SwarmGroup::chaos};
-    const Duration until =
-        std::chrono::ceil<std::chrono::seconds>(std::max<Duration>(baseline_.last_output() - baseline_.began, 1s));
+    const Duration until = std::chrono::ceil<std::chrono::seconds>(
+        std::max<Duration>(baseline_.last_output() - baseline_.began, 1s));
     scenario.chaos.until = until;
     scenario.duration = until + baseline_.wire.timeouts.session + 10s;
 
@@ -242,7 +256,8 @@ class Planner {
       add_first_form({kind_with_probe("after Produce"), true}, false);
     }
     const Duration every = until * std::ssize(scenario.chaos.families) / random_faults_per_run;
-    for (auto& [name, family] : scenario.chaos.families) family.every = std::chrono::ceil<std::chrono::seconds>(every);
+    for (auto& [name, family] : scenario.chaos.families)
+      family.every = std::chrono::ceil<std::chrono::seconds>(every);
     return scenario;
   }
 
@@ -257,7 +272,9 @@ class Planner {
 
 }  // namespace
 
-PlannedRun FaultPlan::run(std::uint64_t number) const { return number < runs.size() ? runs[number] : PlannedRun{Aim::random}; }
+PlannedRun FaultPlan::run(std::uint64_t number) const {
+  return number < runs.size() ? runs[number] : PlannedRun{Aim::random};
+}
 
 Scenario FaultPlan::scenario(std::uint64_t number) const {
   const PlannedRun planned = run(number);
@@ -266,7 +283,8 @@ Scenario FaultPlan::scenario(std::uint64_t number) const {
   Scenario scenario = planned.has_irregular_input ? with_irregular_input(fault_free) : fault_free;
   scenario.faults = planned.faults;
   Duration end{};
-  for (const FaultSpec& fault : planned.faults) end = std::max(end, fault.at.high + length_of(fault));
+  for (const FaultSpec& fault : planned.faults)
+    end = std::max(end, fault.at.high + length_of(fault));
   scenario.duration = std::chrono::ceil<std::chrono::seconds>(end + planned.wait) + 2s;
   return scenario;
 }
@@ -281,9 +299,11 @@ Scenario with_irregular_input(Scenario scenario) {
   return scenario;
 }
 
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular, std::span<const Aim> aims) {
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
+                      std::span<const Aim> aims) {
   std::vector<FaultPlan> plans;
-  for (const FaultSetting& setting : settings) plans.push_back(Planner(setting, irregular, aims).make());
+  for (const FaultSetting& setting : settings)
+    plans.push_back(Planner(setting, irregular, aims).make());
 
   // The runs alternate between the applications, and all required runs come first.
   FaultPlan all{plans.front().fault_free, plans.front().random};
@@ -291,7 +311,8 @@ FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation*
   for (FaultPlan& plan : plans) {
     all.required += plan.required;
     all.random.chaos.families.merge(plan.random.chaos.families);
-    for (std::size_t turn = 0; turn < plan.runs.size(); ++turn) by_turn.insert({{turn >= plan.required, turn}, plan.runs[turn]});
+    for (std::size_t turn = 0; turn < plan.runs.size(); ++turn)
+      by_turn.insert({{turn >= plan.required, turn}, plan.runs[turn]});
   }
 
   for (const auto& [turn, run] : by_turn) all.runs.push_back(run);

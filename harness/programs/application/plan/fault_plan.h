@@ -43,6 +43,7 @@ Scenario with_irregular_input(Scenario scenario);
 /// `settings` has one entry for each application. `irregular` is the baseline of
 /// with_irregular_input(), or nullptr if there is none.
 /// Requires: none of `aims` is a combination.
-FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular, std::span<const Aim> aims);
+FaultPlan plan_faults(std::span<const FaultSetting> settings, const Observation* irregular,
+                      std::span<const Aim> aims);
 
 }  // namespace faultline::harness

@@ -9,36 +9,44 @@ namespace {
 
 /// Returns the early occurrences, which happen while a run with faults still has the same input as
 /// the baseline.
-std::span<const Reached> aimable_times(const std::vector<Reached>& times, const Observation& baseline) {
+std::span<const Reached> aimable_times(const std::vector<Reached>& times,
+                                       const Observation& baseline) {
   const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
-  const auto count =
-      static_cast<std::size_t>(std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) - times.begin());
+  const auto count = static_cast<std::size_t>(
+      std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) -
+      times.begin());
   return std::span(times).first(std::max<std::size_t>(count, 1));
 }
 
 /// Follows the baseline through time, and says how much work was under way.
 class WorkUnderWay {
  public:
-  explicit WorkUnderWay(const Observation& baseline) : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
+  explicit WorkUnderWay(const Observation& baseline)
+      : baseline_(baseline), next_(baseline.wire.exchanges.begin()) {}
 
   /// Returns how far the commits are ahead of the output, whether any commit has been made, and how
   /// far the input is ahead of the output. The three kinds of record are compared as shares of
   /// their totals. Requires: `at` never decreases between calls.
   std::tuple<std::int64_t, bool, std::int64_t> at(Time at) {
     for (; next_ != baseline_.wire.exchanges.end() && next_->sent <= at; ++next_) {
-      has_committed_ = has_committed_ || next_->api == protocol::ApiKey::offset_commit || next_->commits;
+      has_committed_ =
+          has_committed_ || next_->api == protocol::ApiKey::offset_commit || next_->commits;
       if (next_->api != protocol::ApiKey::offset_commit) continue;
       for (const OffsetSpan& span : next_->offsets) commits_[span.partition] = span.end;
     }
     std::int64_t committed = 0;
     for (const auto& [partition, offset] : commits_) committed += offset;
 
-    const std::int64_t fed = std::ranges::upper_bound(baseline_.input, at, {}, &FedRecord::written) - baseline_.input.begin();
-    const std::int64_t written = std::ranges::upper_bound(baseline_.output_times, at) - baseline_.output_times.begin();
+    const std::int64_t fed =
+        std::ranges::upper_bound(baseline_.input, at, {}, &FedRecord::written) -
+        baseline_.input.begin();
+    const std::int64_t written =
+        std::ranges::upper_bound(baseline_.output_times, at) - baseline_.output_times.begin();
     const auto ahead_of_output = [&](std::int64_t inputs) {
       return inputs * std::ssize(baseline_.output) - written * std::ssize(baseline_.input);
     };
-    return {std::max<std::int64_t>(ahead_of_output(committed), 0), has_committed_, ahead_of_output(fed)};
+    return {std::max<std::int64_t>(ahead_of_output(committed), 0), has_committed_,
+            ahead_of_output(fed)};
   }
 
  private:
@@ -69,7 +77,9 @@ AimedTime time_of(Occurrence occurrence, const Moment& moment, const Observation
   // The fault is armed halfway between the previous occurrence and the target occurrence, so that a
   // small shift in timing does not make it miss the target.
   const auto [at, previous] = times[index];
-  const auto since_begin = [&](Time time) { return std::chrono::floor<std::chrono::microseconds>(time - baseline.began); };
+  const auto since_begin = [&](Time time) {
+    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
+  };
   return {since_begin(previous + (at - previous) / 2), since_begin(at)};
 }
 

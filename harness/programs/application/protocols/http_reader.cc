@@ -16,7 +16,8 @@ struct HttpReader::State {
   template <bool is_request>
   static HttpMessage message_of(const http::message<is_request, http::string_body>& parsed) {
     HttpMessage message{.body = parsed.body(), .keeps_alive = parsed.keep_alive()};
-    for (const auto& field : parsed) message.headers[in_lower_case(field.name_string())] = std::string(field.value());
+    for (const auto& field : parsed)
+      message.headers[in_lower_case(field.name_string())] = std::string(field.value());
     if constexpr (is_request) {
       message.method = std::string(parsed.method_string());
       message.target = std::string(parsed.target());
@@ -62,16 +63,21 @@ struct HttpReader::State {
   bool has_failed = false;
 };
 
-HttpReader::HttpReader(Direction direction) : state_(std::make_unique<State>()) { state_->direction = direction; }
+HttpReader::HttpReader(Direction direction) : state_(std::make_unique<State>()) {
+  state_->direction = direction;
+}
 HttpReader::~HttpReader() = default;
 
 std::vector<HttpMessage> HttpReader::add(std::string_view bytes) {
   if (state_->has_failed) return {};
   state_->unread += bytes;
-  return state_->direction == Direction::requests ? state_->read(state_->of_requests) : state_->read(state_->of_responses);
+  return state_->direction == Direction::requests ? state_->read(state_->of_requests)
+                                                  : state_->read(state_->of_responses);
 }
 
-void HttpReader::expect_response_to(std::string_view method) { state_->skips_body = method == "HEAD"; }
+void HttpReader::expect_response_to(std::string_view method) {
+  state_->skips_body = method == "HEAD";
+}
 bool HttpReader::has_failed() const { return state_->has_failed; }
 
 std::string http_bytes(const HttpMessage& message) {
@@ -83,7 +89,8 @@ std::string http_bytes(const HttpMessage& message) {
 
   std::string text = message.method + " " + message.target + " HTTP/1.1";
   if (message.status != 0)
-    text = "HTTP/1.1 " + std::to_string(message.status) + " " + std::string(obsolete_reason(http::int_to_status(message.status)));
+    text = "HTTP/1.1 " + std::to_string(message.status) + " " +
+           std::string(obsolete_reason(http::int_to_status(message.status)));
   for (const auto& [name, value] : headers) text += "\r\n" + name + ": " + value;
   return text + "\r\n\r\n" + message.body;
 }

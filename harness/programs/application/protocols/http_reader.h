@@ -31,8 +31,8 @@ class HttpReader {
   explicit HttpReader(Direction direction);
   ~HttpReader();
 
-  /// Returns: the messages that end in these bytes, without the interim responses. A response that lasts until the connection
-  /// closes is returned as soon as its header is complete.
+  /// Returns: the messages that end in these bytes, without the interim responses. A response that
+  /// lasts until the connection closes is returned as soon as its header is complete.
   std::vector<HttpMessage> add(std::string_view bytes);
   /// The response to HEAD has a length, but no body.
   void expect_response_to(std::string_view method);
@@ -45,7 +45,8 @@ class HttpReader {
   std::unique_ptr<State> state_;
 };
 
-/// Returns: the bytes of a request or a response. Content-Length and Connection are added, and Content-Type if there is none.
+/// Returns: the bytes of a request or a response. Content-Length and Connection are added, and
+/// Content-Type if there is none.
 std::string http_bytes(const HttpMessage& message);
 
 }  // namespace faultline::harness

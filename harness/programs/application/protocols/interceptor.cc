@@ -16,7 +16,8 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id) {
 }
 
 const FaultSpec* Interceptor::take_fault(const std::function<bool(const FaultSpec&)>& fits) {
-  const auto found = std::ranges::find_if(waiting_faults_, [&](const FaultSpec* fault) { return fits(*fault); });
+  const auto found =
+      std::ranges::find_if(waiting_faults_, [&](const FaultSpec* fault) { return fits(*fault); });
   if (found == waiting_faults_.end()) return nullptr;
 
   const FaultSpec* fault = *found;

@@ -20,7 +20,11 @@ class Interceptor {
   /// The interceptor belongs to the last entry of `seen.starts`. Requires: all arguments outlive
   /// it.
   Interceptor(Env& its_env, const Run& its_run, Observation& observed, LastReached& last_reached)
-      : env(its_env), run(its_run), seen(observed), start(seen.starts.size() - 1), last_reached_(last_reached) {}
+      : env(its_env),
+        run(its_run),
+        seen(observed),
+        start(seen.starts.size() - 1),
+        last_reached_(last_reached) {}
 
   /// Returns the time when a fault must be armed to hit this occurrence. `server_id` names the
   /// probe's subject. Suspends. Errors: cancelled.
@@ -33,7 +37,8 @@ class Interceptor {
   /// Removes and returns the first waiting fault that fits. Returns nullptr if there is none.
   const FaultSpec* take_fault(const std::function<bool(const FaultSpec&)>& fits);
 
-  /// Holds a message back. The delay ends early if the program closes the connection. Suspends. Errors: cancelled.
+  /// Holds a message back. The delay ends early if the program closes the connection. Suspends.
+  /// Errors: cancelled.
   Result<> delay(Duration latency);
   bool delays_message() const { return delayed_ > 0; }
 
@@ -57,7 +62,9 @@ class ForwardingStream : public Stream {
  public:
   explicit ForwardingStream(std::unique_ptr<Stream> inner) : inner_(std::move(inner)) {}
 
-  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override { return inner_->read_some(buffer, deadline); }
+  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override {
+    return inner_->read_some(buffer, deadline);
+  }
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
     return inner_->write_some(pieces, deadline);
   }

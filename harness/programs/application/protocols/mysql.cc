@@ -16,10 +16,12 @@ class MysqlProtocol final : public WireProtocol {
     std::vector<WireRequest> requests;
     from_client_.add(bytes);
     while (const std::optional<Packet> packet = next_packet(from_client_)) {
-      if (packet->number != 0 || packet->body.empty() || awaited_.size() >= statements_max) continue;
+      if (packet->number != 0 || packet->body.empty() || awaited_.size() >= statements_max)
+        continue;
 
       const char command = packet->body.front();
-      if (command == com_quit || command == com_stmt_send_long_data || command == com_stmt_close) continue;
+      if (command == com_quit || command == com_stmt_send_long_data || command == com_stmt_close)
+        continue;
       requests.push_back(read_command(command, packet->body.substr(1)));
       awaited_.push_back(command == com_stmt_prepare ? last_prepared_ : "");
     }
@@ -60,7 +62,9 @@ class MysqlProtocol final : public WireProtocol {
     const std::string_view unread = buffer.unread();
     if (unread.size() < header_bytes) return std::nullopt;
 
-    const auto byte = [&](std::size_t index) { return std::size_t{static_cast<std::uint8_t>(unread[index])}; };
+    const auto byte = [&](std::size_t index) {
+      return std::size_t{static_cast<std::uint8_t>(unread[index])};
+    };
     const std::size_t length = header_bytes + (byte(0) | byte(1) << 8 | byte(2) << 16);
     if (unread.size() < length) return std::nullopt;
     return Packet{unread[3], buffer.take(length).substr(header_bytes)};
@@ -87,7 +91,9 @@ class MysqlProtocol final : public WireProtocol {
   }
 
   WireResponse read_result(std::string_view body, const std::string& prepared) {
-    WireResponse response{.text = "OK", .is_error = body.starts_with('\xff'), .is_in_transaction = is_in_transaction_};
+    WireResponse response{.text = "OK",
+                          .is_error = body.starts_with('\xff'),
+                          .is_in_transaction = is_in_transaction_};
     if (response.is_error) response.text = body.substr(std::min(error_header_bytes, body.size()));
     if (!body.starts_with('\0')) return response;
 
@@ -110,7 +116,8 @@ class MysqlProtocol final : public WireProtocol {
 
   MessageBuffer from_client_;
   MessageBuffer from_server_;
-  std::deque<std::string> awaited_;                // Each command without a response has the statement that it prepares, if any.
+  // Each command without a response has the statement that it prepares, if any.
+  std::deque<std::string> awaited_;
   std::map<std::string, std::string> statements_;  // The key is the id.
   std::string last_prepared_;
   bool is_in_transaction_ = false;

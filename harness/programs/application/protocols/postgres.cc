@@ -18,7 +18,8 @@ class PostgresProtocol final : public WireProtocol {
     std::vector<WireRequest> requests;
     from_client_.add(bytes);
     while (const std::optional<Message> message = next_message(from_client_, has_started_)) {
-      const bool ends_request = has_started_ ? read_from_client(*message) : read_startup(message->body);
+      const bool ends_request =
+          has_started_ ? read_from_client(*message) : read_startup(message->body);
       if (!ends_request) continue;
 
       request_.kind = kind_of_sql(request_.text);
@@ -59,7 +60,8 @@ class PostgresProtocol final : public WireProtocol {
     const std::size_t length = load_be<std::uint32_t>(as_bytes(unread).data() + type_bytes);
     if (length < length_bytes) buffer.give_up();
     if (length < length_bytes || unread.size() < type_bytes + length) return std::nullopt;
-    return Message{unread.front(), buffer.take(type_bytes + length).substr(type_bytes + length_bytes)};
+    return Message{unread.front(),
+                   buffer.take(type_bytes + length).substr(type_bytes + length_bytes)};
   }
 
   static std::string take_string(std::string_view& body) {
@@ -95,9 +97,12 @@ class PostgresProtocol final : public WireProtocol {
   void read_bind(std::string_view body) {
     take_string(body);
     const auto statement = statements_.find(take_string(body));
-    if (statement == statements_.end() || request_.text.size() + request_.data.size() > wire_message_bytes_max) return;
+    if (statement == statements_.end() ||
+        request_.text.size() + request_.data.size() > wire_message_bytes_max)
+      return;
 
-    if (!request_.text.ends_with(statement->second)) request_.text += (request_.text.empty() ? "" : "; ") + statement->second;
+    if (!request_.text.ends_with(statement->second))
+      request_.text += (request_.text.empty() ? "" : "; ") + statement->second;
     request_.data += body;
   }
 
@@ -126,7 +131,8 @@ class PostgresProtocol final : public WireProtocol {
 
   MessageBuffer from_client_;
   MessageBuffer from_server_;
-  std::map<std::string, std::string> statements_;  // The key is the name under which it was prepared.
+  // The key is the name under which it was prepared.
+  std::map<std::string, std::string> statements_;
   WireRequest request_;
   WireResponse response_;
   bool has_started_ = false;
@@ -135,6 +141,8 @@ class PostgresProtocol final : public WireProtocol {
 
 }  // namespace
 
-std::unique_ptr<WireProtocol> make_postgres_protocol() { return std::make_unique<PostgresProtocol>(); }
+std::unique_ptr<WireProtocol> make_postgres_protocol() {
+  return std::make_unique<PostgresProtocol>();
+}
 
 }  // namespace faultline::harness

@@ -36,17 +36,22 @@ class RedisProtocol final : public WireProtocol {
       const bool is_error = type == '-' || type == '!';
       const std::string text(words->empty() ? "" : words->front());
       const bool is_queued = type == '+' && text == "QUEUED";
-      if (type != '>') responses.push_back({text, is_error, !is_error && !words->empty(), is_queued});
+      if (type != '>')
+        responses.push_back({text, is_error, !is_error && !words->empty(), is_queued});
     }
     return responses;
   }
 
  private:
   static const RequestKind* kind_of(const std::string& command) {
-    static const RE2 of_session("AUTH|HELLO|SELECT|PING|CLIENT|COMMAND|CONFIG|INFO|MULTI|(UN)?WATCH|QUIT");
-    static const RE2 reads("H?M?GET|HGETALL|H?EXISTS|SM?ISMEMBER|SMEMBERS|.*RANGE|.*LEN|.CARD|ZSCORE|.?SCAN|H?KEYS|P?TTL|TYPE");
+    static const RE2 of_session(
+        "AUTH|HELLO|SELECT|PING|CLIENT|COMMAND|CONFIG|INFO|MULTI|(UN)?WATCH|QUIT");
+    static const RE2 reads(
+        "H?M?GET|HGETALL|H?EXISTS|SM?ISMEMBER|SMEMBERS|.*RANGE|.*LEN|.CARD|ZSCORE|.?SCAN|H?KEYS|P?"
+        "TTL|TYPE");
     if (RE2::FullMatch(command, of_session)) return nullptr;
-    return RE2::FullMatch(command, reads) ? &request_kinds::redis_read : &request_kinds::redis_write;
+    return RE2::FullMatch(command, reads) ? &request_kinds::redis_read
+                                          : &request_kinds::redis_write;
   }
 
   /// Returns all strings in the next value at any nesting depth, or nothing if the value is
@@ -64,7 +69,9 @@ class RedisProtocol final : public WireProtocol {
       const std::size_t size = integer_value<std::uint32_t>(line).value_or(0);
       rest.remove_prefix(end + line_end.size());
 
-      const auto is_one_of = [&](std::string_view types) { return types.find(type) != std::string_view::npos; };
+      const auto is_one_of = [&](std::string_view types) {
+        return types.find(type) != std::string_view::npos;
+      };
       if (is_one_of("*~>%")) {
         missing += type == '%' ? 2 * size : size;
       } else if (!is_one_of("$=!")) {

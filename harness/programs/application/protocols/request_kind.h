@@ -1,8 +1,10 @@
 // Defines the moments at which a fault can target an application. These are before and after each
 // kind of request, in any protocol.
 //
-//   "before COMMIT"   the program has written the request, and its last byte has not left the machine
-//   "after COMMIT"    the server has carried it out. The response has come back, and the program has not seen it
+//   "before COMMIT"   the program has written the request, and its last byte has not left the
+//                     machine
+//   "after COMMIT"    the server has carried it out. The response has come back, and the program
+//                     has not seen it
 //
 // The program is the `actor` of both probes, and the server is their `subject`.
 #pragma once
@@ -20,7 +22,8 @@ enum class Purpose : std::uint8_t {
 };
 
 struct RequestKind {
-  constexpr RequestKind(Purpose its_purpose, std::string_view before_name, std::string_view after_name)
+  constexpr RequestKind(Purpose its_purpose, std::string_view before_name,
+                        std::string_view after_name)
       : purpose(its_purpose),
         before{before_name, "a program is about to send this request", true, true},
         after{after_name, "a program is about to get the response to this request", true, true} {}
@@ -48,6 +51,8 @@ std::span<const RequestKind* const> all_request_kinds();
 /// Returns the request kind that has a probe with this name, or nullptr if there is none.
 const RequestKind* kind_with_probe(std::string_view name);
 
-inline bool is_http(const RequestKind& kind) { return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read; }
+inline bool is_http(const RequestKind& kind) {
+  return &kind == &request_kinds::http_write || &kind == &request_kinds::http_read;
+}
 
 }  // namespace faultline::harness

@@ -24,7 +24,8 @@ class ServerConnection final : public ForwardingStream {
     for (const Bytes piece : pieces) bytes += as_text(piece);
 
     std::vector<ServerCall*> calls;
-    for (const WireRequest& request : protocol_->read_requests(bytes)) calls.push_back(TRY(hold_request(request)));
+    for (const WireRequest& request : protocol_->read_requests(bytes))
+      calls.push_back(TRY(hold_request(request)));
     if (injected_) return bytes.size();
 
     for (ServerCall* call : calls) {
@@ -57,24 +58,29 @@ class ServerConnection final : public ForwardingStream {
 
   const FaultSpec* take_fault(FaultKind kind, const ServerCall& call) {
     if (kind == FaultKind::error_response && !is_http(*call.kind)) return nullptr;
-    return interceptor_.take_fault([&](const FaultSpec& fault) { return fault.kind == kind && is_aimed_at(fault, *call.kind); });
+    return interceptor_.take_fault([&](const FaultSpec& fault) {
+      return fault.kind == kind && is_aimed_at(fault, *call.kind);
+    });
   }
 
   Result<ServerCall*> hold_request(const WireRequest& request) {
-    if (request.kind == nullptr || seen_.calls.size() >= output_records_max) return awaited_.emplace_back().call;
+    if (request.kind == nullptr || seen_.calls.size() >= output_records_max)
+      return awaited_.emplace_back().call;
 
-    ServerCall& call =
-        seen_.calls.emplace_back(ServerCall{.start = interceptor_.start,
-                                            .server = server_.node.name(),
-                                            .kind = request.kind,
-                                            .text = one_line(seen_.identity.secrets().masked(request.text), text_bytes_max),
-                                            .inputs = seen_.identity.input_ids().distinct_in(request.text + " " + request.data),
-                                            .sent = now()});
-    if (call.kind == &request_kinds::sql_commit) call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
+    ServerCall& call = seen_.calls.emplace_back(ServerCall{
+        .start = interceptor_.start,
+        .server = server_.node.name(),
+        .kind = request.kind,
+        .text = one_line(seen_.identity.secrets().masked(request.text), text_bytes_max),
+        .inputs = seen_.identity.input_ids().distinct_in(request.text + " " + request.data),
+        .sent = now()});
+    if (call.kind == &request_kinds::sql_commit)
+      call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
 
     const Reached before = TRY(interceptor_.reach(call.kind->before, server_.id));
     awaited_.push_back({&call, before});
-    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call)) respond_with_error(call, *fault);
+    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
+      respond_with_error(call, *fault);
     return &call;
   }
 
@@ -89,7 +95,8 @@ class ServerConnection final : public ForwardingStream {
     if (!count || *count == 0) return count;
 
     for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(*count)))) {
-      if (response.is_error) seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+      if (response.is_error)
+        seen_.last_server_error = server_.node.name() + " said: " + shown(response);
       if (awaited_.empty()) continue;
 
       const Awaited awaited = awaited_.front();
@@ -109,7 +116,8 @@ class ServerConnection final : public ForwardingStream {
     const bool is_commit = call.kind == &request_kinds::sql_commit;
     const bool has_failed = response.is_error || (is_commit && response.text == "ROLLBACK");
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
-    call.is_idle = call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
+    call.is_idle =
+        call.inputs.empty() && !response.has_changed_data && !(is_commit && has_uncommitted_work_);
     if (!call.is_idle && response.is_in_transaction) {
       has_uncommitted_work_ = true;
       uncommitted_.insert(call.inputs.begin(), call.inputs.end());
@@ -124,10 +132,12 @@ class ServerConnection final : public ForwardingStream {
     }
 
     if (take_fault(FaultKind::lost_response, call) != nullptr) return break_connection();
-    if (const FaultSpec* fault = take_fault(FaultKind::late_response, call)) TRY(interceptor_.delay(fault->latency->low));
+    if (const FaultSpec* fault = take_fault(FaultKind::late_response, call))
+      TRY(interceptor_.delay(fault->latency->low));
     call.responded = now();
     if (has_failed) call.error = shown(response);
-    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call)) respond_with_error(call, *fault);
+    if (const FaultSpec* fault = take_fault(FaultKind::error_response, call))
+      respond_with_error(call, *fault);
     return {};
   }
 
@@ -139,7 +149,8 @@ class ServerConnection final : public ForwardingStream {
   // Responds with an error and closes the connection, as a load balancer would.
   void respond_with_error(ServerCall& call, const FaultSpec& fault) {
     const unsigned status = integer_value<unsigned>(fault.error).value_or(503);
-    injected_ = http_bytes({.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
+    injected_ = http_bytes(
+        {.status = status, .body = R"({"error": "injected by Faultline"})", .keeps_alive = false});
     call.responded = now();
     call.error = "status " + std::to_string(status);
     reset();
@@ -156,12 +167,14 @@ class ServerConnection final : public ForwardingStream {
   std::deque<Awaited> awaited_;
   std::set<std::size_t> uncommitted_;  // The open transaction has the ids of these inputs.
   bool has_uncommitted_work_ = false;
-  std::optional<std::string> injected_;  // If this is set, the program reads only these bytes and then the end of the stream.
+  // If this is set, the program reads only these bytes and then the end of the stream.
+  std::optional<std::string> injected_;
 };
 
 }  // namespace
 
-std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner) {
+std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server,
+                                        std::unique_ptr<Stream> inner) {
   return std::make_unique<ServerConnection>(interceptor, server, std::move(inner));
 }
 

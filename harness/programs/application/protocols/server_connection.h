@@ -15,6 +15,7 @@ struct ServerEnd {
 };
 
 /// Requires: `interceptor` and the node outlive the stream.
-std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server, std::unique_ptr<Stream> inner);
+std::unique_ptr<Stream> intercept_calls(Interceptor& interceptor, const ServerEnd& server,
+                                        std::unique_ptr<Stream> inner);
 
 }  // namespace faultline::harness

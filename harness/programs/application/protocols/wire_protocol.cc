@@ -30,8 +30,10 @@ class HttpProtocol final : public WireProtocol {
     std::vector<WireRequest> requests;
     for (const HttpMessage& message : requests_.add(bytes)) {
       responses_.expect_response_to(message.method);
-      const RequestKind& kind = message.is_safe() ? request_kinds::http_read : request_kinds::http_write;
-      requests.push_back({&kind, message.method + " " + message.path(), message.target + " " + message.body});
+      const RequestKind& kind =
+          message.is_safe() ? request_kinds::http_read : request_kinds::http_write;
+      requests.push_back(
+          {&kind, message.method + " " + message.path(), message.target + " " + message.body});
     }
     return requests;
   }
@@ -39,7 +41,8 @@ class HttpProtocol final : public WireProtocol {
   std::vector<WireResponse> read_responses(std::string_view bytes) override {
     std::vector<WireResponse> responses;
     for (const HttpMessage& message : responses_.add(bytes))
-      responses.push_back({"status " + std::to_string(message.status), message.status >= 400, message.is_success()});
+      responses.push_back({"status " + std::to_string(message.status), message.status >= 400,
+                           message.is_success()});
     return responses;
   }
 
@@ -64,7 +67,9 @@ std::unique_ptr<WireProtocol> make_wire_protocol(Protocol protocol) {
 const RequestKind* kind_of_sql(std::string_view statements) {
   static const std::string start = R"((?is)(?:^|;)(?:[\s(]|/\*.*?\*/|--[^\n]*\n)*)";
   static const RE2 commits(start + R"((?:commit|end)\b)", RE2::Latin1);
-  static const RE2 writes(start + R"((?:with\b.*\b)?(?:insert|update|delete|merge|replace|copy|call|do)\b)", RE2::Latin1);
+  static const RE2 writes(
+      start + R"((?:with\b.*\b)?(?:insert|update|delete|merge|replace|copy|call|do)\b)",
+      RE2::Latin1);
   static const RE2 reads(start + R"((?:select|with|execute)\b)", RE2::Latin1);
 
   const re2::StringPiece text(statements.data(), statements.size());

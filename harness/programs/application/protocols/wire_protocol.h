@@ -1,4 +1,5 @@
-// WireProtocol: finds the requests and the responses in the bytes of one connection to a server. Pure.
+// WireProtocol: finds the requests and the responses in the bytes of one connection to a server.
+// Pure.
 //
 // It only observes. Bytes that it cannot parse, such as TLS, yield no requests. It is used only to
 // aim faults and to write explanations, so no verdict depends on it.
@@ -17,8 +18,8 @@ inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 
 struct WireRequest {
   const RequestKind* kind = nullptr;  // No fault aims at a request without a kind, such as a login.
-  std::string text{};                 // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
-  std::string data{};                 // The request's parameters or body.
+  std::string text{};  // For example "INSERT INTO invoices VALUES ($1)". It has no credentials.
+  std::string data{};  // The request's parameters or body.
 };
 
 struct WireResponse {
@@ -28,8 +29,8 @@ struct WireResponse {
   bool is_in_transaction = false;  // The request's changes still need a commit.
 };
 
-/// Both functions take the next bytes of their direction, and return the messages that end in them. Each request has one
-/// response, and the responses keep the order of the requests.
+/// Both functions take the next bytes of their direction, and return the messages that end in them.
+/// Each request has one response, and the responses keep the order of the requests.
 class WireProtocol {
  public:
   virtual ~WireProtocol() = default;

@@ -36,8 +36,10 @@ std::string channels_text(const std::vector<std::string>& items) {
   std::vector<std::string> names;
   for (const std::string& item : items) {
     const IoChannel channel(item);
-    const std::string name = channel.kind == IoChannel::Kind::server ? channel.prefix + ":" + channel.text : item;
-    names.push_back(channel.kind == IoChannel::Kind::printed ? "standard output" : "'" + name + "'");
+    const std::string name =
+        channel.kind == IoChannel::Kind::server ? channel.prefix + ":" + channel.text : item;
+    names.push_back(channel.kind == IoChannel::Kind::printed ? "standard output"
+                                                             : "'" + name + "'");
   }
   return listed(names);
 }

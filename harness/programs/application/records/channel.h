@@ -4,7 +4,8 @@
 //   orders                                   a topic
 //   -                                        the lines that the program prints
 //   PUT http://localhost:8080/orders/{{id}}  requests to the program; the default method is POST
-//   postgres:select id from invoices         a statement for that server. Of an HTTP peer, the calls that begin with the text
+//   postgres:select id from invoices         a statement for that server. Of an HTTP peer, the
+//                                            calls that begin with the text
 //   sh:cat invoices.txt                      a command that sees the program's files
 #pragma once
 
@@ -26,7 +27,9 @@ struct IoChannel {
   std::string text;    // The topic, the URL, the statement or the command.
 };
 
-inline bool is_topic(const std::string& item) { return IoChannel(item).kind == IoChannel::Kind::topic; }
+inline bool is_topic(const std::string& item) {
+  return IoChannel(item).kind == IoChannel::Kind::topic;
+}
 /// Returns the items of `writes`, followed by any additional items of `dead_letter`.
 std::vector<std::string> outputs_of(const Program& program);
 /// Returns text such as "'invoices' and standard output". An empty item also means standard output.

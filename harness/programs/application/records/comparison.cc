@@ -41,14 +41,18 @@ bool is_sequence(const std::multiset<std::string>& values) {
   for (const std::string& value : values) {
     if (const auto number = integer_value<std::uint64_t>(value)) numbers.insert(*number);
   }
-  return numbers.size() > 1 && numbers.size() == values.size() && *numbers.rbegin() - *numbers.begin() < numbers.size();
+  return numbers.size() > 1 && numbers.size() == values.size() &&
+         *numbers.rbegin() - *numbers.begin() < numbers.size();
 }
 
-bool is_time_or_uuid(const std::string& value) { return without_times(value) == "*" || value == "null"; }
+bool is_time_or_uuid(const std::string& value) {
+  return without_times(value) == "*" || value == "null";
+}
 
 class ComparisonChooser {
  public:
-  ComparisonChooser(Identity identity, const Program& program, const TwoRuns& runs, const std::string& output)
+  ComparisonChooser(Identity identity, const Program& program, const TwoRuns& runs,
+                    const std::string& output)
       : identity_(std::move(identity)),
         program_(program),
         output_(output == standard_output ? "" : output),
@@ -79,7 +83,8 @@ class ComparisonChooser {
     }
     if (fits({})) return {};
 
-    if (!program_.id.empty()) return fits({Unit::each_id}) ? Comparison{Unit::each_id} : Comparison();
+    if (!program_.id.empty())
+      return fits({Unit::each_id}) ? Comparison{Unit::each_id} : Comparison();
     Comparison without_changes{.ignored = changing_members()};
     without_changes.ignored.merge(unset_times());
     if (fits(without_changes)) return without_changes;
@@ -89,14 +94,17 @@ class ComparisonChooser {
 
   std::vector<WrittenRecord> records_in(std::span<const WrittenRecord> all) const {
     std::vector<WrittenRecord> records;
-    std::ranges::copy_if(all, std::back_inserter(records), [&](const WrittenRecord& one) { return one.output == output_; });
+    std::ranges::copy_if(all, std::back_inserter(records),
+                         [&](const WrittenRecord& one) { return one.output == output_; });
     return records;
   }
 
-  std::vector<checkers::OutputRecord> identified(std::span<const WrittenRecord> records, const Comparison& comparison) {
+  std::vector<checkers::OutputRecord> identified(std::span<const WrittenRecord> records,
+                                                 const Comparison& comparison) {
     identity_.comparisons[output_] = comparison;
     std::vector<checkers::OutputRecord> all;
-    for (const WrittenRecord& record : records) std::ranges::move(identity_.of_record(record), std::back_inserter(all));
+    for (const WrittenRecord& record : records)
+      std::ranges::move(identity_.of_record(record), std::back_inserter(all));
     return all;
   }
 
@@ -111,19 +119,25 @@ class ComparisonChooser {
     const std::vector<checkers::OutputRecord> first = identified(first_, comparison);
     const std::vector<checkers::OutputRecord> second = identified(second_, comparison);
 
-    const checkers::Guarantee strictest = is_last_value_ ? program_.guarantee : checkers::Guarantee::exactly_once;
-    if (first.empty() || compare_output({strictest, false, first, first}, second).breaks(strictest)) return false;
-    if (is_last_value_) return std::ranges::all_of(second, [&](const auto& record) { return !record.id.empty(); });
+    const checkers::Guarantee strictest =
+        is_last_value_ ? program_.guarantee : checkers::Guarantee::exactly_once;
+    if (first.empty() || compare_output({strictest, false, first, first}, second).breaks(strictest))
+      return false;
+    if (is_last_value_)
+      return std::ranges::all_of(second, [&](const auto& record) { return !record.id.empty(); });
 
     // Each input may have several records, and two inputs may be equal.
-    const auto has_input = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
+    const auto has_input = [](const checkers::OutputRecord& record) {
+      return !record.inputs.empty();
+    };
     if (comparison.unit == Unit::each_id && std::ranges::all_of(second, has_input)) return true;
 
     // A duplicate of one record must not be mistaken for another record from the same input.
     if (comparison.unit == Unit::each_input) return distinct_ids(second) == second.size();
 
     const std::size_t whole = distinct_ids(identified(second_, {}));
-    return distinct_ids(second) >= (distinct_inputs_ > 0 ? std::min(whole, distinct_inputs_) : whole);
+    return distinct_ids(second) >=
+           (distinct_inputs_ > 0 ? std::min(whole, distinct_inputs_) : whole);
   }
 
   bool has_batches() const {
@@ -141,7 +155,8 @@ class ComparisonChooser {
 
     for (const auto& [member, values] : columns_of(flattened(second_))) {
       const bool is_from_input = !identity_.input_ids().all_in(*values.begin()).empty();
-      if (RE2::FullMatch(member, name_of_key) && is_sequence(values) && !is_from_input) members.insert(member);
+      if (RE2::FullMatch(member, name_of_key) && is_sequence(values) && !is_from_input)
+        members.insert(member);
     }
     return members;
   }
@@ -149,7 +164,8 @@ class ComparisonChooser {
   std::set<std::string> unset_times() const {
     std::set<std::string> members;
     for (const auto& [member, values] : columns_of(flattened(second_))) {
-      if (is_time_of_update(member) && values.count("null") == values.size()) members.insert(member);
+      if (is_time_of_update(member) && values.count("null") == values.size())
+        members.insert(member);
     }
     return members;
   }
@@ -161,10 +177,12 @@ class ComparisonChooser {
       // The test must compare the value of an aggregate, so only its times and UUIDs may be
       // ignored.
       const bool is_serial = member == "/id" && may_have_sequences_;
-      const bool may_go = !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
+      const bool may_go =
+          !is_last_value_ || is_serial || std::ranges::all_of(values, is_time_or_uuid);
       if (!may_go) continue;
       const bool is_serial_of_aggregate = is_last_value_ && is_serial;
-      if (values != of_first[member] || is_sequence(values) || is_serial_of_aggregate) members.insert(member);
+      if (values != of_first[member] || is_sequence(values) || is_serial_of_aggregate)
+        members.insert(member);
     }
 
     // The input's own numbers may also be consecutive. They are still compared if they appear in
@@ -172,7 +190,9 @@ class ComparisonChooser {
     const auto rest_of = [&](std::span<const WrittenRecord> records, const std::string& kept) {
       FlatRecords flat = flattened(records);
       for (FlatRecord& record : flat)
-        std::erase_if(record, [&](const auto& entry) { return entry.first != kept && members.contains(entry.first); });
+        std::erase_if(record, [&](const auto& entry) {
+          return entry.first != kept && members.contains(entry.first);
+        });
       std::ranges::sort(flat);
       return flat;
     };
@@ -207,11 +227,13 @@ Identity with_comparisons(Identity identity, const Program& program, const TwoRu
 }
 
 std::string comparison_text(const Comparison& comparison) {
-  if (comparison.unit == Comparison::Unit::each_id) return "only by each id in them, because a record holds several";
+  if (comparison.unit == Comparison::Unit::each_id)
+    return "only by each id in them, because a record holds several";
   if (comparison.unit == Comparison::Unit::each_input) return "only by the ids of their inputs";
   if (comparison.ignores_times) return "without their times and UUIDs";
   if (comparison.ignored.empty()) return {};
-  return "without " + listed({comparison.ignored.begin(), comparison.ignored.end()}) + ", which can differ from run to run";
+  return "without " + listed({comparison.ignored.begin(), comparison.ignored.end()}) +
+         ", which can differ from run to run";
 }
 
 }  // namespace faultline::harness

@@ -16,15 +16,20 @@ constexpr std::size_t timestamp_groups = 8;
 constexpr Duration timestamp_gap = 250ms;
 constexpr Duration cue_poll_time = 50ms;
 constexpr Duration first_fetch_timeout = 60s;
-constexpr Duration other_fetches_timeout = 10s;  // This wait is shorter because the program may read only some of the partitions.
+// This wait is shorter because the program may read only some of the partitions.
+constexpr Duration other_fetches_timeout = 10s;
 // A program that follows a database needs this long after its first request, to take its snapshot.
 constexpr Duration follower_start_time = 10s;
 
-Result<> await_fetches(Env& env, const std::vector<TopicPartition>& partitions, const Observation& seen) {
-  const auto is_fetched = [&](const TopicPartition& partition) { return seen.wire.has_fetched_from(to_string(partition)); };
+Result<> await_fetches(Env& env, const std::vector<TopicPartition>& partitions,
+                       const Observation& seen) {
+  const auto is_fetched = [&](const TopicPartition& partition) {
+    return seen.wire.has_fetched_from(to_string(partition));
+  };
   Time deadline = env.clock.now() + first_fetch_timeout;
   while (env.clock.now() < deadline && !std::ranges::all_of(partitions, is_fetched)) {
-    if (std::ranges::any_of(partitions, is_fetched)) deadline = std::min(deadline, env.clock.now() + other_fetches_timeout);
+    if (std::ranges::any_of(partitions, is_fetched))
+      deadline = std::min(deadline, env.clock.now() + other_fetches_timeout);
     TRY(sleep_until(env.clock.now() + cue_poll_time));
   }
   return {};
@@ -39,8 +44,8 @@ client::ProducerConfig patient_producer(const Scenario& scenario) {
 
 class Feeder {
  public:
-  Feeder(Env& env, const Run& run, const Program& program, std::span<const InputRecord> input, Observation& seen,
-         const FeederHooks& hooks)
+  Feeder(Env& env, const Run& run, const Program& program, std::span<const InputRecord> input,
+         Observation& seen, const FeederHooks& hooks)
       : env_(env),
         run_(run),
         program_(program),
@@ -55,12 +60,15 @@ class Feeder {
     const std::size_t group_size = (records_.size() + timestamp_groups - 1) / timestamp_groups;
     for (std::size_t i = 0; i < records_.size(); ++i) {
       if (!records_[i].timestamp_ms)
-        records_[i].timestamp_ms = to_unix_ms(run.world.options().wall_start + timestamp_gap * (i / group_size));
+        records_[i].timestamp_ms =
+            to_unix_ms(run.world.options().wall_start + timestamp_gap * (i / group_size));
     }
   }
 
   Result<> feed() {
-    if (program_.input_gaps) TRY(write_with_gaps(env_, run_.scenario, records_, [this](std::size_t end) { return write(end); }));
+    if (program_.input_gaps)
+      TRY(write_with_gaps(env_, run_.scenario, records_,
+                          [this](std::size_t end) { return write(end); }));
     if (program_.input_time != Duration{}) {
       seen_.is_input_prepared = true;
       if (!input_.empty()) TRY(await_readers());
@@ -69,7 +77,8 @@ class Feeder {
     began_ = run_.world.now();
     for (const InputStep& step : schedule()) {
       TRY(await(step));
-      const bool is_after_first_part = !program_.input_time && step.end > records_before_faults(records_.size());
+      const bool is_after_first_part =
+          !program_.input_time && step.end > records_before_faults(records_.size());
       if (is_after_first_part && !seen_.first_part_ended) seen_.first_part_ended = run_.world.now();
 
       aborted_.abort();
@@ -89,13 +98,15 @@ class Feeder {
     const IoChannel::Kind kind = IoChannel(records_.front().topic).kind;
     if (kind == IoChannel::Kind::topic || kind == IoChannel::Kind::http) return {};
     const Time deadline = env_.clock.now() + first_fetch_timeout;
-    while (seen_.moments.empty() && seen_.calls.empty() && env_.clock.now() < deadline) TRY(pause(cue_poll_time));
+    while (seen_.moments.empty() && seen_.calls.empty() && env_.clock.now() < deadline)
+      TRY(pause(cue_poll_time));
     return pause(follower_start_time);
   }
 
   std::vector<InputStep> schedule() const {
     if (program_.input_time) return schedule_over(records_.size(), *program_.input_time);
-    return default_schedule(records_.size(), seen_.timing, run_.scenario.duration - (began_ - run_.began()));
+    return default_schedule(records_.size(), seen_.timing,
+                            run_.scenario.duration - (began_ - run_.began()));
   }
 
   std::span<const client::ProducerRecord> unwritten_until(std::size_t end) const {
@@ -104,7 +115,8 @@ class Feeder {
 
   Time last_commit() const {
     const auto& exchanges = seen_.wire.exchanges;
-    const auto last = std::find_if(exchanges.rbegin(), exchanges.rend(), std::mem_fn(&Exchange::is_commit));
+    const auto last =
+        std::find_if(exchanges.rbegin(), exchanges.rend(), std::mem_fn(&Exchange::is_commit));
     return last == exchanges.rend() ? began_ : last->sent;
   }
 
@@ -112,7 +124,8 @@ class Feeder {
     const Time now = run_.world.now();
     switch (step.cue) {
       case InputStep::Cue::pause: return pause(step.time);
-      case InputStep::Cue::commit: return pause(before_next_tick(last_commit(), seen_.timing.period, step.time, now) - now);
+      case InputStep::Cue::commit:
+        return pause(before_next_tick(last_commit(), seen_.timing.period, step.time, now) - now);
       case InputStep::Cue::end_of_faults: break;
     }
     while (seen_.timing.waits_for_faults && !run_.is_over()) TRY(pause(cue_poll_time));
@@ -133,7 +146,9 @@ class Feeder {
       if (is_topic(input.record.topic)) {
         const client::ClientResult<client::Acknowledgement> sent =
             deliveries.front() ? deliveries.front()->wait() : deliveries.front().error();
-        if (!sent) return Error(Errc::invalid_argument, "the input cannot be written: " + to_string(sent.error()));
+        if (!sent)
+          return Error(Errc::invalid_argument,
+                       "the input cannot be written: " + to_string(sent.error()));
         deliveries.pop_front();
         fed.partition = to_string(sent->partition);
         fed.offset = sent->offset;
@@ -165,7 +180,8 @@ class Feeder {
 
 }  // namespace
 
-Result<> feed_input(Env& env, const Run& run, const Program& program, std::span<const InputRecord> input, Observation& seen,
+Result<> feed_input(Env& env, const Run& run, const Program& program,
+                    std::span<const InputRecord> input, Observation& seen,
                     const FeederHooks& hooks) {
   return Feeder(env, run, program, input, seen, hooks).feed();
 }

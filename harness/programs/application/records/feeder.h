@@ -21,7 +21,8 @@ struct FeederHooks {
 
 /// Writes the input according to `seen.timing`. Suspends. Errors: invalid_argument, timed_out,
 /// cancelled, and the errors of `send_request`.
-Result<> feed_input(Env& env, const Run& run, const Program& program, std::span<const InputRecord> input, Observation& seen,
+Result<> feed_input(Env& env, const Run& run, const Program& program,
+                    std::span<const InputRecord> input, Observation& seen,
                     const FeederHooks& hooks);
 
 }  // namespace faultline::harness

@@ -25,8 +25,10 @@ std::string without_members(const std::string& value, const std::set<std::string
 
   for (const std::string& pointer : pointers) {
     // An unset time, such as a null `paid_at`, must not be mistaken for a time that is set.
-    const std::optional<JsonValue> member = pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
-    if (member && (!member->is_null() || is_time_of_update(pointer))) json[JsonValue::json_pointer(pointer)] = "*";
+    const std::optional<JsonValue> member =
+        pointer.starts_with('/') ? member_at(json, pointer) : std::nullopt;
+    if (member && (!member->is_null() || is_time_of_update(pointer)))
+      json[JsonValue::json_pointer(pointer)] = "*";
   }
   return plain_text_of(json);
 }
@@ -38,7 +40,9 @@ struct Identity::Pattern : RE2 {
 
   static Result<std::shared_ptr<const Pattern>> compile(const std::string& text) {
     auto compiled = std::make_shared<const Pattern>(text, RE2::Quiet);
-    if (!compiled->ok()) return Error(Errc::invalid_argument, "this is not a pattern in RE2's syntax: " + compiled->error());
+    if (!compiled->ok())
+      return Error(Errc::invalid_argument,
+                   "this is not a pattern in RE2's syntax: " + compiled->error());
     return compiled;
   }
 
@@ -47,7 +51,8 @@ struct Identity::Pattern : RE2 {
   std::optional<std::string_view> search(std::string_view text, std::size_t& position) const {
     re2::StringPiece found[2];
     const int count = NumberOfCapturingGroups() > 0 ? 2 : 1;
-    if (position > text.size() || !Match({text.data(), text.size()}, position, text.size(), UNANCHORED, found, count))
+    if (position > text.size() ||
+        !Match({text.data(), text.size()}, position, text.size(), UNANCHORED, found, count))
       return std::nullopt;
 
     position = static_cast<std::size_t>(found[0].data() - text.data()) + found[0].size();
@@ -57,7 +62,8 @@ struct Identity::Pattern : RE2 {
 
 Result<Identity> Identity::of(const Program& program, std::shared_ptr<const InputIds> ids) {
   Identity identity;
-  if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment)) identity.secrets_ = *std::move(passed);
+  if (Result<PassedEnvironment> passed = PassedEnvironment::of(program.pass_environment))
+    identity.secrets_ = *std::move(passed);
   identity.id_ = program.id;
   identity.is_last_value_ = program.guarantee == checkers::Guarantee::last_value;
   identity.is_ordered_ = program.ordered;
@@ -67,7 +73,8 @@ Result<Identity> Identity::of(const Program& program, std::shared_ptr<const Inpu
     try {
       (void)JsonValue::json_pointer(program.id);
     } catch (const JsonValue::exception&) {
-      return Error(Errc::invalid_argument, "in a JSON pointer, '~' is written as '~0' and '/' as '~1'");
+      return Error(Errc::invalid_argument,
+                   "in a JSON pointer, '~' is written as '~0' and '/' as '~1'");
     }
   } else if (!program.id.empty() && program.id != "key" && program.id != "input") {
     identity.id_pattern_ = TRY(Pattern::compile(program.id));
@@ -95,7 +102,8 @@ std::vector<std::string> Identity::find_in(std::string_view value, bool takes_al
   return ids;
 }
 
-std::vector<std::string> Identity::ids_of(const WrittenRecord& record, const Comparison& comparison) const {
+std::vector<std::string> Identity::ids_of(const WrittenRecord& record,
+                                          const Comparison& comparison) const {
   using Unit = Comparison::Unit;
   const auto names_of_inputs = [this](const std::vector<std::size_t>& inputs) {
     std::vector<std::string> names;
@@ -109,36 +117,43 @@ std::vector<std::string> Identity::ids_of(const WrittenRecord& record, const Com
   if (!id_.empty()) {
     // A call may have its id only in its URL.
     std::vector<std::string> ids = find_in(record.value, comparison.unit == Unit::each_id);
-    return ids.empty() && !is_topic(record.output) && !is_last_value_ ? find_in(record.key, false) : ids;
+    return ids.empty() && !is_topic(record.output) && !is_last_value_ ? find_in(record.key, false)
+                                                                      : ids;
   }
   if (comparison.unit == Unit::each_id) return names_of_inputs(input_ids_->all_in(record.value));
 
   const std::string value = without_members(record.value, comparison.ignored);
-  const bool has_key = !record.key.empty() && !confirmation_ && !is_last_value_ && !comparison.ignored.contains("key");
+  const bool has_key = !record.key.empty() && !confirmation_ && !is_last_value_ &&
+                       !comparison.ignored.contains("key");
   const std::string id = has_key ? fmt::format("{}: {}", record.key, value) : value;
   return {comparison.ignores_times ? without_times(id) : id};
 }
 
 std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& record) const {
   const auto found = comparisons.find(record.output);
-  std::vector<std::string> ids = ids_of(record, found != comparisons.end() ? found->second : Comparison());
+  std::vector<std::string> ids =
+      ids_of(record, found != comparisons.end() ? found->second : Comparison());
 
   const bool is_line = record.output.empty();
   if (is_line && (ids.empty() || record.value.empty())) return {};
   if (ids.empty()) ids.push_back(record.value);
 
   // Under the last-value guarantee, `id` extracts the key from a printed line.
-  const std::string key = is_line && is_last_value_ ? std::exchange(ids.front(), record.value) : record.key;
+  const std::string key =
+      is_line && is_last_value_ ? std::exchange(ids.front(), record.value) : record.key;
   const std::string value = secrets_.masked(record.value).substr(0, value_bytes_kept);
 
   std::vector<checkers::OutputRecord> records;
   for (const std::string& id : ids) {
     std::vector<std::size_t> inputs = input_ids_->distinct_in(id);
-    if (inputs.empty() && ids.size() == 1) inputs = input_ids_->distinct_in(record.value + " " + record.key);
+    if (inputs.empty() && ids.size() == 1)
+      inputs = input_ids_->distinct_in(record.value + " " + record.key);
 
     // A row or a call has no key of its own, so the order check uses the key of its input.
-    const bool takes_input_key = is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
-    records.push_back({record.output, secrets_.masked(takes_input_key ? input_ids_->keys.at(inputs.front()) : key),
+    const bool takes_input_key =
+        is_ordered_ && inputs.size() == 1 && !is_line && !is_topic(record.output);
+    records.push_back({record.output,
+                       secrets_.masked(takes_input_key ? input_ids_->keys.at(inputs.front()) : key),
                        secrets_.masked(id), value, std::move(inputs)});
   }
   return records;
@@ -146,7 +161,8 @@ std::vector<checkers::OutputRecord> Identity::of_record(const WrittenRecord& rec
 
 std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
   std::size_t end = 0;
-  const std::optional<std::string_view> found = confirmation_ ? confirmation_->search(line, end) : std::nullopt;
+  const std::optional<std::string_view> found =
+      confirmation_ ? confirmation_->search(line, end) : std::nullopt;
   if (!found) return std::nullopt;
   if (confirmation_->NumberOfCapturingGroups() > 0) return secrets_.masked(*found);
 
@@ -155,10 +171,11 @@ std::optional<std::string> Identity::confirmed_by(std::string_view line) const {
 
 std::string without_times(std::string bytes) {
   static const std::string time_of_day = R"(\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?)";
-  static const RE2 form(R"(\d{4}-\d\d-\d\d(?:[T ])" + time_of_day + ")?|" + time_of_day +
-                            R"(|\b1[67]\d{8}(?:\d{3})*(?:\.\d+)?\b|)"
-                            R"([[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|\b[[:xdigit:]]{32}\b)",
-                        RE2::Latin1);
+  static const RE2 form(
+      R"(\d{4}-\d\d-\d\d(?:[T ])" + time_of_day + ")?|" + time_of_day +
+          R"(|\b1[67]\d{8}(?:\d{3})*(?:\.\d+)?\b|)"
+          R"([[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|\b[[:xdigit:]]{32}\b)",
+      RE2::Latin1);
   RE2::GlobalReplace(&bytes, form, "*");
   return bytes;
 }
@@ -171,7 +188,8 @@ bool is_time_of_update(const std::string& member) {
 std::string quoted_bytes(std::string_view bytes, std::size_t bytes_max) {
   std::string text = "'";
   for (const char byte : bytes.substr(0, bytes_max))
-    text += byte >= ' ' && byte <= '~' ? std::string(1, byte) : fmt::format("\\x{:02x}", static_cast<std::uint8_t>(byte));
+    text += byte >= ' ' && byte <= '~' ? std::string(1, byte)
+                                       : fmt::format("\\x{:02x}", static_cast<std::uint8_t>(byte));
   return text + (bytes.size() > bytes_max ? "...'" : "'");
 }
 

@@ -4,8 +4,10 @@
 //   id = ""            the key and the value; with `confirms` or last-value, the value
 //   id = "key"         the key
 //   id = "input"       the ids of the inputs that it has (input_ids.h)
-//   id = "/order/id"   a JSON pointer into the value (RFC 6901). A row is an object, whose members are its columns
-//   id = "order (\d+)" a pattern in RE2's syntax that is searched in the value: its first group, or all that it matches
+//   id = "/order/id"   a JSON pointer into the value (RFC 6901). A row is an object, whose members
+//                      are its columns
+//   id = "order (\d+)" a pattern in RE2's syntax that is searched in the value: its first group, or
+//   all that it matches
 //
 // If `id` finds nothing in a printed line, the line does not count as output. If it finds nothing
 // in any other record, the whole value identifies that record. The fault-free runs can refine this
@@ -49,7 +51,8 @@ struct Comparison {
 class Identity {
  public:
   /// Errors: invalid_argument, with a message that explains the invalid pattern or pointer.
-  static Result<Identity> of(const Program& program, std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>());
+  static Result<Identity> of(const Program& program,
+                             std::shared_ptr<const InputIds> ids = std::make_shared<InputIds>());
 
   /// Returns the output records that a written record represents. There is usually exactly one.
   std::vector<checkers::OutputRecord> of_record(const WrittenRecord& record) const;

@@ -1,7 +1,8 @@
 // The input of a scenario's applications: generated records, or records from a file.
 // docs/applications/reference.md describes the formats.
 //
-// A record for HTTP or for a command has the same form as one for a topic. Its `topic` is its item of `reads`.
+// A record for HTTP or for a command has the same form as one for a topic. Its `topic` is its item
+// of `reads`.
 #pragma once
 
 #include <memory>

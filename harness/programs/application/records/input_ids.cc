@@ -15,16 +15,23 @@ constexpr std::size_t ids_per_input_max = 4;
 
 bool is_decimal(unsigned char letter) { return std::isdigit(letter) != 0; }
 bool is_alphanumeric(unsigned char letter) { return std::isalnum(letter) != 0; }
-bool is_control(char byte) { return static_cast<unsigned char>(byte) < ' ' && byte != '\t' && byte != '\n' && byte != '\r'; }
-bool is_of_id(unsigned char letter) { return is_alphanumeric(letter) || letter == '-' || letter == '_'; }
+bool is_control(char byte) {
+  return static_cast<unsigned char>(byte) < ' ' && byte != '\t' && byte != '\n' && byte != '\r';
+}
+bool is_of_id(unsigned char letter) {
+  return is_alphanumeric(letter) || letter == '-' || letter == '_';
+}
 
 std::size_t beginning_of(std::string_view text) {
   return std::size_t{static_cast<std::uint8_t>(text[0])} << 8 | static_cast<std::uint8_t>(text[1]);
 }
 
 bool looks_like_id(std::string_view word) {
-  if (word.size() < id_bytes_min || word.size() > id_bytes_max || !std::ranges::all_of(word, is_of_id)) return false;
-  return std::ranges::all_of(word, is_decimal) ? word.size() >= numeric_id_bytes_min : std::ranges::any_of(word, is_decimal);
+  if (word.size() < id_bytes_min || word.size() > id_bytes_max ||
+      !std::ranges::all_of(word, is_of_id))
+    return false;
+  return std::ranges::all_of(word, is_decimal) ? word.size() >= numeric_id_bytes_min
+                                               : std::ranges::any_of(word, is_decimal);
 }
 
 /// Protobuf writes the length before a short string, and Avro twice the length.
@@ -38,7 +45,8 @@ bool is_whole_word(std::string_view bytes, std::size_t at, std::size_t length) {
   const auto is_boundary = [&](std::size_t index) {
     return index >= bytes.size() || !is_alphanumeric(static_cast<unsigned char>(bytes[index]));
   };
-  return ((at == 0 || is_boundary(at - 1)) && is_boundary(at + length)) || has_length_before(bytes, at, length);
+  return ((at == 0 || is_boundary(at - 1)) && is_boundary(at + length)) ||
+         has_length_before(bytes, at, length);
 }
 
 std::set<std::string_view> words_like_ids(std::string_view bytes) {
@@ -48,12 +56,15 @@ std::set<std::string_view> words_like_ids(std::string_view bytes) {
   for (std::size_t at = 0; at <= bytes.size(); ++at) {
     const auto byte = static_cast<unsigned char>(at < bytes.size() ? bytes[at] : '\0');
     for (const std::size_t length : {std::size_t{byte}, std::size_t{byte} / 2}) {
-      const bool fits = is_binary && at + length < bytes.size() && has_length_before(bytes, at + 1, length);
-      if (fits && looks_like_id(bytes.substr(at + 1, length))) words.insert(bytes.substr(at + 1, length));
+      const bool fits =
+          is_binary && at + length < bytes.size() && has_length_before(bytes, at + 1, length);
+      if (fits && looks_like_id(bytes.substr(at + 1, length)))
+        words.insert(bytes.substr(at + 1, length));
     }
 
     if (is_of_id(byte)) continue;
-    if (looks_like_id(bytes.substr(begin, at - begin))) words.insert(bytes.substr(begin, at - begin));
+    if (looks_like_id(bytes.substr(begin, at - begin)))
+      words.insert(bytes.substr(begin, at - begin));
     begin = at + 1;
   }
   return words;
@@ -69,17 +80,21 @@ void InputIds::add(std::string_view text, Id id) {
   beginnings_.set(beginning_of(lower));
 }
 
-void InputIds::add_generated(std::size_t input, std::string_view id) { add(id, {input, !std::ranges::all_of(id, is_decimal)}); }
+void InputIds::add_generated(std::size_t input, std::string_view id) {
+  add(id, {input, !std::ranges::all_of(id, is_decimal)});
+}
 
 void InputIds::add_unique_words(std::size_t first, std::span<const std::string> contents) {
   std::map<std::string_view, std::vector<std::size_t>> holders;
   for (std::size_t index = 0; index < contents.size(); ++index) {
-    for (const std::string_view word : words_like_ids(contents[index])) holders[word].push_back(first + index);
+    for (const std::string_view word : words_like_ids(contents[index]))
+      holders[word].push_back(first + index);
   }
 
   std::map<std::size_t, std::size_t> counts;
   for (const auto& [word, inputs] : holders) {
-    if (inputs.size() == 1 && ++counts[inputs.front()] <= ids_per_input_max) add(word, {inputs.front(), false});
+    if (inputs.size() == 1 && ++counts[inputs.front()] <= ids_per_input_max)
+      add(word, {inputs.front(), false});
   }
 }
 
@@ -96,8 +111,11 @@ std::vector<std::size_t> InputIds::all_in(std::string_view bytes) const {
     auto best = ids_.end();
     for (const std::size_t length : lengths_) {
       const auto found = length <= rest.size() ? ids_.find(rest.substr(0, length)) : ids_.end();
-      if (found == ids_.end() || !(found->second.has_fixed_width || is_whole_word(bytes, at, length))) continue;
-      if (best == ids_.end() || (has_length_before(bytes, at, length) && is_control(bytes[at - 1]))) best = found;
+      if (found == ids_.end() ||
+          !(found->second.has_fixed_width || is_whole_word(bytes, at, length)))
+        continue;
+      if (best == ids_.end() || (has_length_before(bytes, at, length) && is_control(bytes[at - 1])))
+        best = found;
     }
     if (best == ids_.end()) continue;
 

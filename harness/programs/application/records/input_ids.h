@@ -1,6 +1,8 @@
-// InputIds: finds out which inputs some bytes were made from, by searching for a text that only one input has. Pure.
+// InputIds: finds out which inputs some bytes were made from, by searching for a text that only one
+// input has. Pure.
 //
-// JSON, SQL, Avro and Protobuf all keep the bytes of a string, so the search needs no schema. It ignores the case of letters.
+// JSON, SQL, Avro and Protobuf all keep the bytes of a string, so the search needs no schema. It
+// ignores the case of letters.
 #pragma once
 
 #include <bitset>

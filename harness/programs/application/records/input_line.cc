@@ -19,8 +19,11 @@ std::optional<Slice> bytes_of(const JsonValue& value) {
 Result<std::optional<Slice>> decoded_bytes_of(const JsonValue& value, std::string_view member) {
   if (value.is_null()) return std::optional<Slice>();
 
-  const std::optional<std::string> bytes = value.is_string() ? sasl::from_base64(value.get<std::string>()) : std::nullopt;
-  if (!bytes) return Error(Errc::invalid_argument, fmt::format(R"("{}": expected a string in base64, with its padding)", member));
+  const std::optional<std::string> bytes =
+      value.is_string() ? sasl::from_base64(value.get<std::string>()) : std::nullopt;
+  if (!bytes)
+    return Error(Errc::invalid_argument,
+                 fmt::format(R"("{}": expected a string in base64, with its padding)", member));
   return std::optional(Slice::copy_of(*bytes));
 }
 
@@ -28,21 +31,26 @@ Result<std::optional<Slice>> decoded_bytes_of(const JsonValue& value, std::strin
 bool is_whole_record(const JsonValue& json) {
   if (!json.is_object() || !(json.contains("value") || json.contains("value_base64"))) return false;
 
-  constexpr std::string_view known[] = {"value",          "key",   "headers",   "value_base64", "key_base64",
-                                        "headers_base64", "topic", "partition", "timestamp"};
-  return std::ranges::count_if(known, [&](std::string_view name) { return json.contains(name); }) == std::ssize(json);
+  constexpr std::string_view known[] = {"value",        "key",        "headers",
+                                        "value_base64", "key_base64", "headers_base64",
+                                        "topic",        "partition",  "timestamp"};
+  return std::ranges::count_if(known, [&](std::string_view name) { return json.contains(name); }) ==
+         std::ssize(json);
 }
 
 Result<> read_contents(const JsonValue& json, client::ProducerRecord& record) {
   if (json.contains("value")) record.value = bytes_of(json["value"]);
   if (json.contains("key")) record.key = bytes_of(json["key"]);
-  if (json.contains("value_base64")) record.value = TRY(decoded_bytes_of(json["value_base64"], "value_base64"));
-  if (json.contains("key_base64")) record.key = TRY(decoded_bytes_of(json["key_base64"], "key_base64"));
+  if (json.contains("value_base64"))
+    record.value = TRY(decoded_bytes_of(json["value_base64"], "value_base64"));
+  if (json.contains("key_base64"))
+    record.key = TRY(decoded_bytes_of(json["key_base64"], "key_base64"));
 
   for (const std::string member : {"headers", "headers_base64"}) {
     if (!json.contains(member)) continue;
     if (!json[member].is_object())
-      return Error(Errc::invalid_argument, '"' + member + R"(": expected an object such as {"a": "b"})");
+      return Error(Errc::invalid_argument,
+                   '"' + member + R"(": expected an object such as {"a": "b"})");
 
     for (const auto& header : json[member].items()) {
       std::optional<Slice> value = bytes_of(header.value());
@@ -53,13 +61,17 @@ Result<> read_contents(const JsonValue& json, client::ProducerRecord& record) {
   return {};
 }
 
-Result<> read_position(const JsonValue& json, const char* timestamp, client::ProducerRecord& record) {
+Result<> read_position(const JsonValue& json, const char* timestamp,
+                       client::ProducerRecord& record) {
   for (const char* name : {"partition", timestamp}) {
-    if (json.contains(name) && !(json[name].is_number_unsigned() && json[name].get<std::uint64_t>() <= INT64_MAX))
-      return Error(Errc::invalid_argument, fmt::format(R"("{}": expected a whole number that is not negative)", name));
+    if (json.contains(name) &&
+        !(json[name].is_number_unsigned() && json[name].get<std::uint64_t>() <= INT64_MAX))
+      return Error(Errc::invalid_argument,
+                   fmt::format(R"("{}": expected a whole number that is not negative)", name));
   }
 
-  if (json.contains("partition")) record.partition = std::min<std::int64_t>(json["partition"].get<std::int64_t>(), INT32_MAX);
+  if (json.contains("partition"))
+    record.partition = std::min<std::int64_t>(json["partition"].get<std::int64_t>(), INT32_MAX);
   if (json.contains(timestamp)) record.timestamp_ms = json[timestamp].get<std::int64_t>();
   return {};
 }
@@ -68,7 +80,8 @@ Result<> read_position(const JsonValue& json, const char* timestamp, client::Pro
 // U+E080 to U+E0FF.
 std::string with_bytes_as_characters(std::string_view line) {
   std::string text;
-  for (const char byte : line) text += (byte & 0x80) == 0 ? std::string(1, byte) : fmt::format("\\ue0{:02x}", byte & 0xff);
+  for (const char byte : line)
+    text += (byte & 0x80) == 0 ? std::string(1, byte) : fmt::format("\\ue0{:02x}", byte & 0xff);
   return text;
 }
 
@@ -85,29 +98,37 @@ std::optional<Slice> bytes_in_dump(const JsonValue& value) {
   return Slice::copy_of(bytes);
 }
 
-// A dump comes from another cluster. Its partitions and times would not fit here, and its topic may have another name.
-void read_dump(JsonValue json, const std::vector<std::string>& channels, client::ProducerRecord& record) {
+// A dump comes from another cluster. Its partitions and times would not fit here, and its topic may
+// have another name.
+void read_dump(JsonValue json, const std::vector<std::string>& channels,
+               client::ProducerRecord& record) {
   record.value = bytes_in_dump(json["payload"]);
   record.key = bytes_in_dump(json["key"]);
-  if (std::ranges::count(channels, plain_text_of(json["topic"])) > 0) record.topic = plain_text_of(json["topic"]);
+  if (std::ranges::count(channels, plain_text_of(json["topic"])) > 0)
+    record.topic = plain_text_of(json["topic"]);
 
   const JsonValue& headers = json["headers"];
   for (std::size_t i = 0; headers.is_array() && i + 1 < headers.size(); i += 2)
-    record.headers.push_back({std::string(client::text_of(bytes_in_dump(headers[i]))), bytes_in_dump(headers[i + 1])});
+    record.headers.push_back(
+        {std::string(client::text_of(bytes_in_dump(headers[i]))), bytes_in_dump(headers[i + 1])});
   for (const auto& header : headers.items()) {
-    if (headers.is_object()) record.headers.push_back({header.key(), bytes_in_dump(header.value())});
+    if (headers.is_object())
+      record.headers.push_back({header.key(), bytes_in_dump(header.value())});
   }
 }
 
 }  // namespace
 
-Result<client::ProducerRecord> parse_input_line(std::string_view line, const std::vector<std::string>& channels) {
-  if (line.size() > line_bytes_max) return Error(Errc::invalid_argument, "the line is too long for a record");
+Result<client::ProducerRecord> parse_input_line(std::string_view line,
+                                                const std::vector<std::string>& channels) {
+  if (line.size() > line_bytes_max)
+    return Error(Errc::invalid_argument, "the line is too long for a record");
   client::ProducerRecord record;
   record.topic = channels.front();
   record.value = Slice::copy_of(std::string(line));
 
-  const JsonValue dump = line.starts_with(R"({"topic")") ? parse_json(with_bytes_as_characters(line)) : JsonValue();
+  const JsonValue dump =
+      line.starts_with(R"({"topic")") ? parse_json(with_bytes_as_characters(line)) : JsonValue();
   if (dump.contains("partition") && dump.contains("offset") && dump.contains("payload")) {
     read_dump(dump, channels, record);
     return record;
@@ -120,7 +141,8 @@ Result<client::ProducerRecord> parse_input_line(std::string_view line, const std
 
   if (json.contains("topic")) record.topic = plain_text_of(json["topic"]);
   if (std::ranges::count(channels, record.topic) > 0) return record;
-  return Error(Errc::invalid_argument, fmt::format(R"("topic": the program reads only {})", fmt::join(channels, ", ")));
+  return Error(Errc::invalid_argument,
+               fmt::format(R"("topic": the program reads only {})", fmt::join(channels, ", ")));
 }
 
 }  // namespace faultline::harness

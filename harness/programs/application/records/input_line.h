@@ -3,7 +3,8 @@
 //
 //   {"value": ..., "key": ..., "headers": {...}, "topic": ..., "partition": ..., "timestamp": ...}
 //       `value_base64`, `key_base64` and `headers_base64` give any bytes
-//   {"topic": ..., "partition": ..., "offset": ..., "ts": ..., "headers": [...], "key": ..., "payload": ...}
+//   {"topic": ..., "partition": ..., "offset": ..., "ts": ..., "headers": [...], "key": ...,
+//   "payload": ...}
 //       `kcat -J` prints this. It leaves bytes above 127 as they are, so the line need not be UTF-8
 #pragma once
 
@@ -14,6 +15,7 @@
 namespace faultline::harness {
 
 /// `channels` are the items of `reads` that can get the record. Errors: invalid_argument.
-Result<client::ProducerRecord> parse_input_line(std::string_view line, const std::vector<std::string>& channels);
+Result<client::ProducerRecord> parse_input_line(std::string_view line,
+                                                const std::vector<std::string>& channels);
 
 }  // namespace faultline::harness

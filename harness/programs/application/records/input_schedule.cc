@@ -43,7 +43,8 @@ class ScheduleBuilder {
     const std::size_t begin = written_;
     const std::size_t count = std::min(end - begin, flow_steps_max);
     for (std::size_t step = 1; step <= count; ++step)
-      add_step({.time = length / static_cast<std::int64_t>(count), .end = begin + (end - begin) * step / count});
+      add_step({.time = length / static_cast<std::int64_t>(count),
+                .end = begin + (end - begin) * step / count});
   }
 
   std::size_t written() const { return written_; }
@@ -61,7 +62,9 @@ Duration commit_interval_of(const Observation& seen) {
   Time previous = seen.input.front().written;
   std::optional<std::size_t> committer;
   for (const Exchange& exchange : seen.wire.exchanges) {
-    if (!exchange.is_commit() || exchange.sent < previous || committer.value_or(exchange.start) != exchange.start) continue;
+    if (!exchange.is_commit() || exchange.sent < previous ||
+        committer.value_or(exchange.start) != exchange.start)
+      continue;
     committer = exchange.start;
     gaps.push_back(exchange.sent - std::exchange(previous, exchange.sent));
   }
@@ -73,7 +76,8 @@ Duration commit_interval_of(const Observation& seen) {
 
 /// Returns the time that the program took to write the backlog's share of its output.
 Duration backlog_time_of(const Observation& seen) {
-  const std::size_t last = std::max<std::size_t>(seen.output_times.size() * backlog_shares / all_shares, 1) - 1;
+  const std::size_t last =
+      std::max<std::size_t>(seen.output_times.size() * backlog_shares / all_shares, 1) - 1;
   return seen.output_times[last] - seen.input.front().written;
 }
 
@@ -82,14 +86,18 @@ Duration backlog_time_of(const Observation& seen) {
 InputTiming measure_timing(const Observation& seen) {
   if (seen.input.empty() || seen.output_times.empty()) return {};
   const Duration interval = commit_interval_of(seen);
-  if (interval < timer_interval_min || interval > period_max) return {.period = period_without_timer};
+  if (interval < timer_interval_min || interval > period_max)
+    return {.period = period_without_timer};
 
   // The commit should fall into the middle of the work on a burst.
-  const Duration burst_time = backlog_time_of(seen) * std::int64_t{burst_shares} / std::int64_t{backlog_shares};
-  return {.period = interval, .commit_lead = std::clamp(burst_time / 2, commit_lead_min, interval / 4)};
+  const Duration burst_time =
+      backlog_time_of(seen) * std::int64_t{burst_shares} / std::int64_t{backlog_shares};
+  return {.period = interval,
+          .commit_lead = std::clamp(burst_time / 2, commit_lead_min, interval / 4)};
 }
 
-std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing, Duration duration) {
+std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing,
+                                        Duration duration) {
   ScheduleBuilder schedule;
   std::size_t shares = backlog_shares;
   schedule.add_step({.end = records_in(shares, records), .is_burst = true});
@@ -108,9 +116,11 @@ std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& 
   const Duration first_pause = timing.period / 2;
   const Duration elapsed = timing.period * std::int64_t{periods} + first_pause;
   schedule.add_step({.time = first_pause, .end = std::min(schedule.written() + 1, end_of_faults)});
-  schedule.add_flow(end_of_faults, timing.waits_for_faults ? std::max<Duration>(duration - elapsed, 1s) : 1s);
+  schedule.add_flow(end_of_faults,
+                    timing.waits_for_faults ? std::max<Duration>(duration - elapsed, 1s) : 1s);
 
-  schedule.add_step({.cue = InputStep::Cue::end_of_faults, .end = std::min(schedule.written() + 1, records)});
+  schedule.add_step(
+      {.cue = InputStep::Cue::end_of_faults, .end = std::min(schedule.written() + 1, records)});
   schedule.add_flow(records, 1s);
   return std::move(schedule).take();
 }
@@ -119,8 +129,11 @@ std::vector<InputStep> schedule_over(std::size_t records, Duration input_time) {
   const std::size_t burst_size = (records + stated_bursts - 1) / stated_bursts;
   ScheduleBuilder schedule;
   while (schedule.written() < records) {
-    const Duration pause = schedule.written() == 0 ? Duration{} : input_time / std::int64_t{stated_bursts};
-    schedule.add_step({.time = pause, .end = std::min(schedule.written() + burst_size, records), .is_burst = true});
+    const Duration pause =
+        schedule.written() == 0 ? Duration{} : input_time / std::int64_t{stated_bursts};
+    schedule.add_step({.time = pause,
+                       .end = std::min(schedule.written() + burst_size, records),
+                       .is_burst = true});
   }
   return std::move(schedule).take();
 }

@@ -3,8 +3,9 @@
 // Most bugs appear only while the program is busy, and a stall appears only if input remains. So
 // the default input has three parts:
 //
-//   before the faults   a backlog, and then three periods. Each has an even flow, and ends with a burst. If the program commits
-//                       on a timer, a period is one interval of that timer, and the burst comes just before the commit
+//   before the faults   a backlog, and then three periods. Each has an even flow, and ends with a
+//                       burst. If the program commits on a timer, a period is one interval of that
+//                       timer, and the burst comes just before the commit
 //   during the faults   an even flow until the scenario's duration is over
 //   after the faults    an even flow for a second
 //
@@ -46,7 +47,8 @@ struct InputStep {
 };
 
 /// `duration` is the scenario's duration.
-std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing, Duration duration);
+std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing,
+                                        Duration duration);
 /// Returns the schedule for an explicit `input_time`, which has eight bursts.
 std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
 

@@ -25,7 +25,8 @@ inline JsonValue parse_json(std::string_view text) {
 
 /// Returns: a string without its quotes, and any other value as JSON.
 inline std::string plain_text_of(const JsonValue& value) {
-  return value.is_string() ? value.get<std::string>() : value.dump(-1, ' ', false, JsonValue::error_handler_t::replace);
+  return value.is_string() ? value.get<std::string>()
+                           : value.dump(-1, ' ', false, JsonValue::error_handler_t::replace);
 }
 
 }  // namespace faultline::harness

@@ -42,7 +42,8 @@ Result<bool> RequestSender::send(const InputRecord& input, bool may_be_refused, 
   seen_.is_request_waiting = true;
 
   ServerCall call{.sent = run_.world.now()};
-  call.inputs = seen_.identity.input_ids().distinct_in(fmt::format("{} {}", input.text, client::text_of(input.record.value)));
+  call.inputs = seen_.identity.input_ids().distinct_in(
+      fmt::format("{} {}", input.text, client::text_of(input.record.value)));
   const bool is_over_http = IoChannel(input.record.topic).kind == IoChannel::Kind::http;
   const std::string failure = TRY(is_over_http ? send_http(input, call) : run_command(input, call));
 
@@ -52,11 +53,13 @@ Result<bool> RequestSender::send(const InputRecord& input, bool may_be_refused, 
   if (!seen_.starts.empty()) seen_.calls.push_back(call);
 
   // A program may permanently refuse some of its input, which does not indicate a stall.
-  const bool is_failing = !failure.empty() && !(may_be_refused && seen_.refused_requests.contains(input.number));
+  const bool is_failing =
+      !failure.empty() && !(may_be_refused && seen_.refused_requests.contains(input.number));
   seen_.is_request_waiting = is_failing;
   seen_.requests_failed_in_row = is_failing ? seen_.requests_failed_in_row + 1 : 0;
   seen_.request_failure = failure.empty() ? "" : fmt::format("'{}' {}", call.text, failure);
-  pause_ = is_failing ? std::clamp<Duration>(2 * pause_, 500ms, pause_after_failure_max) : Duration{};
+  pause_ =
+      is_failing ? std::clamp<Duration>(2 * pause_, 500ms, pause_after_failure_max) : Duration{};
   return failure.empty();
 }
 
@@ -67,7 +70,8 @@ Result<std::unique_ptr<Stream>> RequestSender::connect(std::uint16_t port) {
     Result<std::unique_ptr<Stream>> stream = env_.network.connect(address, env_.clock.now() + 1s);
     if (stream) return stream;
 
-    seen_.request_failure = fmt::format("could not be sent, because the program does not listen on port {}", port);
+    seen_.request_failure =
+        fmt::format("could not be sent, because the program does not listen on port {}", port);
     TRY(sleep_until(env_.clock.now() + connect_interval));
   }
 }
@@ -79,16 +83,19 @@ Result<std::string> RequestSender::send_http(const InputRecord& input, ServerCal
                       .headers = {{"host", to_string(url.address)}, {"accept", "*/*"}},
                       .keeps_alive = false};
   if (!request.is_safe()) request.body = client::text_of(input.record.value);
-  for (const auto& [name, value] : input.record.headers) request.headers[in_lower_case(name)] = client::text_of(value);
+  for (const auto& [name, value] : input.record.headers)
+    request.headers[in_lower_case(name)] = client::text_of(value);
 
   const std::unique_ptr<Stream> stream = TRY(connect(url.address.port));
   call.text = request.method + " " + request.path();
   call.sent = run_.world.now();
   for (std::size_t start = 0; start < seen_.starts.size(); ++start) {
-    if (seen_.starts[start].node == instances_[turn_ % instances_.size()].name()) call.start = start;
+    if (seen_.starts[start].node == instances_[turn_ % instances_.size()].name())
+      call.start = start;
   }
 
-  const Result<HttpMessage> response = exchange_http(*stream, request, env_.clock.now() + http_input_timeout);
+  const Result<HttpMessage> response =
+      exchange_http(*stream, request, env_.clock.now() + http_input_timeout);
   if (!response && response.error() == Errc::cancelled) return response.error();
   if (!response) return std::string("got no response");
 
@@ -100,7 +107,8 @@ Result<std::string> RequestSender::send_http(const InputRecord& input, ServerCal
   has_served_ = true;
 
   // A form responds with a redirection to its result.
-  if (response->is_success() || response->status == 302 || response->status == 303) return std::string();
+  if (response->is_success() || response->status == 302 || response->status == 303)
+    return std::string();
 
   if (response->status < 500) seen_.refused_requests.insert(input.number);
   return fmt::format("got the status {} ({})", response->status,
@@ -119,7 +127,9 @@ Result<std::string> RequestSender::run_command(const InputRecord& input, ServerC
   while (!surroundings_.are_ready()) TRY(sleep_until(env_.clock.now() + connect_interval));
   const Program& server = *program_named(run_.scenario, channel.prefix);
   const bool is_file = input.text.ends_with(".sql") && !server.script.empty();
-  return TRY(surroundings_.run_client(env_, server, is_file ? server.script : server.query, input.text)).failure;
+  return TRY(surroundings_.run_client(env_, server, is_file ? server.script : server.query,
+                                      input.text))
+      .failure;
 }
 
 }  // namespace faultline::harness

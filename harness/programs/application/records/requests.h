@@ -13,7 +13,8 @@ namespace faultline::harness {
 class RequestSender {
  public:
   /// Requires: all arguments outlive this object.
-  RequestSender(Env& env, const Run& run, Surroundings& surroundings, const std::deque<ProgramNode>& instances, Observation& seen)
+  RequestSender(Env& env, const Run& run, Surroundings& surroundings,
+                const std::deque<ProgramNode>& instances, Observation& seen)
       : env_(env), run_(run), surroundings_(surroundings), instances_(instances), seen_(seen) {}
 
   /// `may_be_refused` means that the program usually responds to this request with a status below
@@ -34,7 +35,8 @@ class RequestSender {
   Observation& seen_;
   std::size_t turn_ = 0;
   Duration pause_{};
-  bool has_served_ = false;  // The program has given a response that does not say it is still starting.
+  /// The program has given a response that does not say it is still starting.
+  bool has_served_ = false;
 };
 
 }  // namespace faultline::harness

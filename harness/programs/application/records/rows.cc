@@ -25,7 +25,8 @@ char separator_in(const std::string& line, std::string_view separators) {
 }
 
 /// A column without a name uses its number as its name.
-std::string row_as_json(const std::vector<std::string>& names, const std::vector<std::string>& columns) {
+std::string row_as_json(const std::vector<std::string>& names,
+                        const std::vector<std::string>& columns) {
   JsonValue row = JsonValue::object();
   for (std::size_t i = 0; i < columns.size(); ++i) {
     JsonValue value = parse_json(columns[i]);
@@ -36,8 +37,10 @@ std::string row_as_json(const std::vector<std::string>& names, const std::vector
   return plain_text_of(row);
 }
 
-/// Returns: the serial number of each row by its second column, or nothing if the rows have another shape.
-std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenRecord> rows, std::string_view output) {
+/// Returns: the serial number of each row by its second column, or nothing if the rows have another
+/// shape.
+std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenRecord> rows,
+                                                     std::string_view output) {
   // With two columns, the number is the only key that the row has.
   constexpr std::size_t columns_min = 3;
 
@@ -55,9 +58,11 @@ std::map<std::string, std::string> serial_numbers_in(std::span<const WrittenReco
 
 }  // namespace
 
-std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header, const Program& program) {
+std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_header,
+                                   const Program& program) {
   if (lines.empty()) return {};
-  const std::vector<std::string> names = has_header ? columns_in(lines.front(), '\t') : std::vector<std::string>();
+  const std::vector<std::string> names =
+      has_header ? columns_in(lines.front(), '\t') : std::vector<std::string>();
   const bool has_pattern = !program.id.empty() && !program.id.starts_with('/');
 
   std::vector<WrittenRecord> rows;
@@ -67,7 +72,8 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
     // A row of one column, such as a total, is the value of the empty key.
     WrittenRecord& row = rows.emplace_back(WrittenRecord{"", "", line});
     const std::size_t key_end = line.find(separator_in(line, has_header ? "" : "\t|, "));
-    if (program.guarantee == checkers::Guarantee::last_value && key_end != std::string::npos) row.key = line.substr(0, key_end);
+    if (program.guarantee == checkers::Guarantee::last_value && key_end != std::string::npos)
+      row.key = line.substr(0, key_end);
 
     const std::vector<std::string> columns =
         columns_in(line, separator_in(line, has_header || line.starts_with('{') ? "" : "\t|"));
@@ -76,7 +82,8 @@ std::vector<WrittenRecord> rows_in(std::span<const std::string> lines, bool has_
   return rows;
 }
 
-void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline, std::string_view output) {
+void adopt_serial_numbers(std::span<WrittenRecord> rows, std::span<const WrittenRecord> baseline,
+                          std::string_view output) {
   const std::map<std::string, std::string> numbers = serial_numbers_in(baseline, output);
 
   for (WrittenRecord& row : rows) {
@@ -106,25 +113,32 @@ std::optional<std::string> join_rows_of_one_key(std::vector<WrittenRecord>& rows
   return repeated;
 }
 
-Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings, const ProgramNode& instance,
+Result<std::vector<WrittenRecord>> read_rows(Env& env, const Run& run, Surroundings& surroundings,
+                                             const ProgramNode& instance,
                                              const std::string& output) {
   const IoChannel channel(output);
-  if (const HttpPeer* peer = surroundings.peer_named(channel.prefix)) return peer->calls(channel.text);
+  if (const HttpPeer* peer = surroundings.peer_named(channel.prefix))
+    return peer->calls(channel.text);
 
   const Program* server = program_named(run.scenario, channel.prefix);
   const CommandOutput printed =
-      TRY(server != nullptr ? surroundings.run_client(env, *server, server->query, channel.text)
-                            : surroundings.run_command(env, *instance.machine(), instance.name(), channel.text));
-  if (!printed.failure.empty()) return Error(Errc::invalid_argument, "the output '" + output + "' " + printed.failure);
+      TRY(server != nullptr
+              ? surroundings.run_client(env, *server, server->query, channel.text)
+              : surroundings.run_command(env, *instance.machine(), instance.name(), channel.text));
+  if (!printed.failure.empty())
+    return Error(Errc::invalid_argument, "the output '" + output + "' " + printed.failure);
 
-  return rows_in(printed.lines, server != nullptr && server->query_header, static_cast<const Program&>(instance.program()));
+  return rows_in(printed.lines, server != nullptr && server->query_header,
+                 static_cast<const Program&>(instance.program()));
 }
 
 void estimate_times(std::span<WrittenRecord> rows, const Observation& seen, Time previous_read) {
   std::map<std::size_t, Time> by_input;
   std::vector<Time> all;
   for (const ServerCall& call : seen.calls) {
-    if (call.kind == nullptr || call.kind->purpose != Purpose::write || !call.has_taken_effect || call.is_idle) continue;
+    if (call.kind == nullptr || call.kind->purpose != Purpose::write || !call.has_taken_effect ||
+        call.is_idle)
+      continue;
     all.push_back(call.responded.value_or(call.sent));
     for (const std::size_t input : call.inputs) by_input.emplace(input, all.back());
   }

@@ -22,9 +22,11 @@ std::string option_that_provides(const std::string& address) {
   if (is_like(":330.$|mysql|mariadb")) return "--with mariadb://" + address;
   if (is_like(":63..$|redis")) return "--with redis://" + address;
   if (is_like(":2181$|zookeeper")) return "--with zookeeper://" + address;
-  if (is_like("909.$|kafka|broker")) return "--broker-address " + address + (has_port ? "" : ":PORT");
-  return fmt::format("--with http://{0}, --with postgres://{0}, --broker-address {0} or --with FILE",
-                     has_port ? address : address + ":PORT");
+  if (is_like("909.$|kafka|broker"))
+    return "--broker-address " + address + (has_port ? "" : ":PORT");
+  return fmt::format(
+      "--with http://{0}, --with postgres://{0}, --broker-address {0} or --with FILE",
+      has_port ? address : address + ":PORT");
 }
 
 /// The supervisor hands such a stream to the socket that listens on the loopback.
@@ -40,10 +42,12 @@ class StreamToLoopback final : public ForwardingStream {
 
 class LoopbackListener final : public Listener {
  public:
-  LoopbackListener(std::unique_ptr<Listener> inner, Endpoint local) : inner_(std::move(inner)), local_(std::move(local)) {}
+  LoopbackListener(std::unique_ptr<Listener> inner, Endpoint local)
+      : inner_(std::move(inner)), local_(std::move(local)) {}
 
   Result<std::unique_ptr<Stream>> accept(Time deadline) override {
-    return std::unique_ptr<Stream>(std::make_unique<StreamToLoopback>(TRY(inner_->accept(deadline)), local_));
+    return std::unique_ptr<Stream>(
+        std::make_unique<StreamToLoopback>(TRY(inner_->accept(deadline)), local_));
   }
   const Endpoint& local() const override { return local_; }
   void close() override { inner_->close(); }
@@ -58,18 +62,22 @@ class LoopbackListener final : public Listener {
 Addresses::Addresses(const Scenario& scenario) {
   const NodeNames brokers = broker_names(scenario);
   const std::vector<Program>& programs = spec_of(scenario).programs;
-  for (const std::string& broker : brokers) add({address_for_program(scenario, broker), broker_port}, {broker}, broker_port);
+  for (const std::string& broker : brokers)
+    add({address_for_program(scenario, broker), broker_port}, {broker}, broker_port);
   for (const Program& program : programs) {
     for (const std::string& node : program.nodes()) add({node, 0}, {node}, 0);
-    for (const std::string& address : program.broker_addresses) add(*parse_endpoint(address), brokers, broker_port);
+    for (const std::string& address : program.broker_addresses)
+      add(*parse_endpoint(address), brokers, broker_port);
   }
 
   // The user has stated the first address of each program, so that address takes precedence over
   // the default addresses of other programs.
   for (const std::size_t count : {std::size_t{1}, SIZE_MAX}) {
     for (const Program& program : programs) {
-      for (const std::string& address : std::span(program.addresses).first(std::min(count, program.addresses.size())))
-        add(*parse_endpoint(address), program.nodes(), static_cast<std::uint16_t>(program.ready.port));
+      for (const std::string& address :
+           std::span(program.addresses).first(std::min(count, program.addresses.size())))
+        add(*parse_endpoint(address), program.nodes(),
+            static_cast<std::uint16_t>(program.ready.port));
     }
   }
 
@@ -84,7 +92,8 @@ void Addresses::add(Endpoint address, const NodeNames& nodes, std::uint16_t port
   if (targets_.contains(address)) return;
 
   for (const std::string& node : nodes) targets_[address].push_back({node, port});
-  if (address.host != "localhost" && std::ranges::count(hosts_, address.host) == 0) hosts_.push_back(address.host);
+  if (address.host != "localhost" && std::ranges::count(hosts_, address.host) == 0)
+    hosts_.push_back(address.host);
 }
 
 std::optional<Endpoint> Addresses::resolve(const Endpoint& address, std::size_t turn) const {
@@ -111,7 +120,8 @@ Result<std::unique_ptr<Stream>> RoutedNetwork::connect(const Endpoint& peer, Tim
 
 Result<std::unique_ptr<Listener>> RoutedNetwork::listen(const Endpoint& local) {
   if (local.host != "localhost") return inner_.listen(local);
-  return std::unique_ptr<Listener>(std::make_unique<LoopbackListener>(TRY(inner_.listen({"0.0.0.0", local.port})), local));
+  return std::unique_ptr<Listener>(
+      std::make_unique<LoopbackListener>(TRY(inner_.listen({"0.0.0.0", local.port})), local));
 }
 
 }  // namespace faultline::harness

@@ -44,9 +44,12 @@ class RoutedNetwork : public Network {
       : inner_(inner), addresses_(addresses), localhost_(std::move(localhost)) {}
 
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
-  /// Other nodes also reach a program that listens only on the loopback, because they may know it as localhost.
+  /// Other nodes also reach a program that listens only on the loopback, because they may know it
+  /// as localhost.
   Result<std::unique_ptr<Listener>> listen(const Endpoint& local) override;
-  Result<> send_datagram(const Datagram& datagram) override { return inner_.send_datagram(datagram); }
+  Result<> send_datagram(const Datagram& datagram) override {
+    return inner_.send_datagram(datagram);
+  }
   Result<Datagram> receive_datagram() override { return inner_.receive_datagram(); }
 
  private:

@@ -7,8 +7,10 @@ namespace faultline::harness {
 
 Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer, Time deadline) {
   constexpr std::size_t missing_addresses_max = 8;
-  const std::optional<Endpoint> target = surroundings_.addresses().resolve(peer, interceptor_.start + turns_[peer]++);
-  Result<std::unique_ptr<Stream>> stream = interceptor_.env.network.connect(target.value_or(peer), deadline);
+  const std::optional<Endpoint> target =
+      surroundings_.addresses().resolve(peer, interceptor_.start + turns_[peer]++);
+  Result<std::unique_ptr<Stream>> stream =
+      interceptor_.env.network.connect(target.value_or(peer), deadline);
   const std::optional<ServerEnd> server = target ? surroundings_.server_at(*target) : std::nullopt;
 
   std::set<std::string>& missing = interceptor_.seen.missing_addresses;
@@ -17,7 +19,8 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
   if (!stream || !target) return stream;
 
   if (std::ranges::count(broker_names(interceptor_.run.scenario), target->host) > 0)
-    return gateway_.open(brokers_.intercept(*std::move(stream), server_id(target->host)), program_.login);
+    return gateway_.open(brokers_.intercept(*std::move(stream), server_id(target->host)),
+                         program_.login);
   if (!server) return stream;
 
   std::unique_ptr<Stream> intercepted = intercept_calls(interceptor_, *server, *std::move(stream));

@@ -16,8 +16,8 @@ struct NetworkState {
 class ApplicationNetwork final : public RoutedNetwork {
  public:
   /// Requires: all arguments outlive this object and its streams.
-  ApplicationNetwork(Interceptor& interceptor, RequestProxy& brokers, Gateway& gateway, const Surroundings& surroundings,
-                     const Program& program)
+  ApplicationNetwork(Interceptor& interceptor, RequestProxy& brokers, Gateway& gateway,
+                     const Surroundings& surroundings, const Program& program)
       : RoutedNetwork(interceptor.env.network, surroundings.addresses()),
         interceptor_(interceptor),
         brokers_(brokers),
@@ -28,7 +28,9 @@ class ApplicationNetwork final : public RoutedNetwork {
   Result<std::unique_ptr<Stream>> connect(const Endpoint& peer, Time deadline) override;
 
   /// Injects a fault that affects requests or responses.
-  void inject(const FaultSpec& fault) { fault.lasts ? brokers_.inject(fault) : interceptor_.inject(fault); }
+  void inject(const FaultSpec& fault) {
+    fault.lasts ? brokers_.inject(fault) : interceptor_.inject(fault);
+  }
   Interceptor& interceptor() const { return interceptor_; }
 
  private:

@@ -26,7 +26,8 @@ class BuiltInMachine final : public sim::process::Machine {
   Event stop_;
 };
 
-Result<> serve_http_connection(Stream& stream, const std::function<HttpMessage(const HttpMessage&)>& respond) {
+Result<> serve_http_connection(Stream& stream,
+                               const std::function<HttpMessage(const HttpMessage&)>& respond) {
   HttpReader reader(HttpReader::Direction::requests);
   std::vector<std::uint8_t> buffer(16 << 10);
   while (!reader.has_failed()) {
@@ -50,13 +51,17 @@ std::unique_ptr<sim::process::Machine> built_in_machine(Serve serve) {
   return std::make_unique<BuiltInMachine>(std::move(serve));
 }
 
-Serve http_server(std::uint16_t port, std::function<HttpMessage(const HttpMessage& request)> respond) {
-  return [port, respond = std::move(respond)](Env& env, Event& stop, const sim::process::OnLine&) -> Result<> {
+Serve http_server(std::uint16_t port,
+                  std::function<HttpMessage(const HttpMessage& request)> respond) {
+  return [port, respond = std::move(respond)](Env& env, Event& stop,
+                                              const sim::process::OnLine&) -> Result<> {
     const std::unique_ptr<Listener> listener = TRY(env.network.listen({"0.0.0.0", port}));
     TaskGroup fibers(env.tasks);
     fibers.spawn("accept", [&] {
       while (Result<std::unique_ptr<Stream>> accepted = listener->accept(no_deadline))
-        fibers.spawn("http", [&respond, stream = *std::move(accepted)] { (void)serve_http_connection(*stream, respond); });
+        fibers.spawn("http", [&respond, stream = *std::move(accepted)] {
+          (void)serve_http_connection(*stream, respond);
+        });
     });
     return stop.wait();
   };

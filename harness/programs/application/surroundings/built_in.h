@@ -16,7 +16,8 @@ using Serve = std::function<Result<>(Env& env, Event& stop, const sim::process::
 
 std::unique_ptr<sim::process::Machine> built_in_machine(Serve serve);
 
-Serve http_server(std::uint16_t port, std::function<HttpMessage(const HttpMessage& request)> respond);
+Serve http_server(std::uint16_t port,
+                  std::function<HttpMessage(const HttpMessage& request)> respond);
 /// Returns the server at `index` in the ensemble. It prints "ready" when it serves clients.
 Serve zookeeper_server(const NodeNames& ensemble, std::size_t index, std::uint16_t port);
 

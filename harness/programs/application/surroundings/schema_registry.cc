@@ -8,12 +8,15 @@ namespace faultline::harness {
 namespace {
 
 HttpMessage registry_response(const JsonValue& body, unsigned status = 200) {
-  return {.status = status, .headers = {{"content-type", "application/vnd.schemaregistry.v1+json"}}, .body = plain_text_of(body)};
+  return {.status = status,
+          .headers = {{"content-type", "application/vnd.schemaregistry.v1+json"}},
+          .body = plain_text_of(body)};
 }
 
 /// The first three digits of an error code are the HTTP status.
 HttpMessage registry_error(unsigned code, const std::string& message) {
-  return registry_response({{"error_code", code}, {"message", message}}, code < 1000 ? code : code / 100);
+  return registry_response({{"error_code", code}, {"message", message}},
+                           code < 1000 ? code : code / 100);
 }
 
 std::vector<std::string> segments_of(const std::string& path) {
@@ -21,7 +24,9 @@ std::vector<std::string> segments_of(const std::string& path) {
   for (std::string_view rest : list_items(path, "/")) {
     if (!rest.empty()) segments.emplace_back();
     while (!rest.empty()) {
-      const auto escaped = rest.size() >= 3 && rest[0] == '%' ? integer_value<std::uint8_t>(rest.substr(1, 2), 16) : std::nullopt;
+      const auto escaped = rest.size() >= 3 && rest[0] == '%'
+                               ? integer_value<std::uint8_t>(rest.substr(1, 2), 16)
+                               : std::nullopt;
       segments.back() += escaped ? static_cast<char>(*escaped) : rest.front();
       rest.remove_prefix(escaped ? 3 : 1);
     }
@@ -36,13 +41,15 @@ bool SchemaRegistry::Schema::operator==(const Schema& other) const {
   const auto normalized = [](const std::string& schema) {
     return parse_json(schema).is_discarded() ? schema : nlohmann::json::parse(schema).dump();
   };
-  return type == other.type && references == other.references && normalized(text) == normalized(other.text);
+  return type == other.type && references == other.references &&
+         normalized(text) == normalized(other.text);
 }
 
-std::size_t SchemaRegistry::add(const std::string& subject, const std::string& type, const std::string& text,
-                                const std::string& references) {
+std::size_t SchemaRegistry::add(const std::string& subject, const std::string& type,
+                                const std::string& text, const std::string& references) {
   const Schema schema{type, text, references};
-  const auto index = static_cast<std::size_t>(std::ranges::find(schemas_, schema) - schemas_.begin());
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(schemas_, schema) - schemas_.begin());
   if (index == schemas_.size()) schemas_.push_back(schema);
 
   std::vector<std::size_t>& versions = subjects_[subject];
@@ -55,8 +62,10 @@ HttpMessage SchemaRegistry::respond(const HttpMessage& request) {
   if (request.is_safe()) return get(path);
 
   const bool is_to_subject = request.method == "POST" && path.size() >= 2 && path[0] == "subjects";
-  if (is_to_subject && (path.size() == 2 || path.back() == "versions")) return post(path[1], request.body, path.size() > 2);
-  return registry_error(405, "Faultline's schema registry only registers schemas and looks them up");
+  if (is_to_subject && (path.size() == 2 || path.back() == "versions"))
+    return post(path[1], request.body, path.size() > 2);
+  return registry_error(405,
+                        "Faultline's schema registry only registers schemas and looks them up");
 }
 
 HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
@@ -67,12 +76,15 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
     const std::size_t index = integer_value<std::size_t>(path[2]).value_or(0) - 1;
     for (const auto& [subject, versions] : subjects_) {
       const auto found = std::ranges::find(versions, index);
-      if (found != versions.end()) return version_of(subject, static_cast<std::size_t>(found - versions.begin()) + 1);
+      if (found != versions.end())
+        return version_of(subject, static_cast<std::size_t>(found - versions.begin()) + 1);
     }
-    return registry_error(40403,
-                          "Schema " + path[2] + " not found. --setup SUBJECT.avsc registers one, and the first gets the id 1");
+    return registry_error(
+        40403, "Schema " + path[2] +
+                   " not found. --setup SUBJECT.avsc registers one, and the first gets the id 1");
   }
-  if (path[0] != "subjects" || path.size() == 2 || path.size() > 4) return registry_error(404, "HTTP 404 Not Found");
+  if (path[0] != "subjects" || path.size() == 2 || path.size() > 4)
+    return registry_error(404, "HTTP 404 Not Found");
 
   JsonValue list = JsonValue::array();
   if (path.size() == 1) {
@@ -80,7 +92,8 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
     return registry_response(list);
   }
 
-  if (!subjects_.contains(path[1])) return registry_error(40401, "Subject '" + path[1] + "' not found.");
+  if (!subjects_.contains(path[1]))
+    return registry_error(40401, "Subject '" + path[1] + "' not found.");
   const std::size_t latest = subjects_.at(path[1]).size();
   for (std::size_t version = 1; version <= latest; ++version) list.push_back(version);
   if (path.size() == 3) return registry_response(list);
@@ -89,14 +102,19 @@ HttpMessage SchemaRegistry::get(std::span<const std::string> path) const {
   return version_of(path[1], is_latest ? latest : integer_value<std::size_t>(path[3]).value_or(0));
 }
 
-HttpMessage SchemaRegistry::post(const std::string& subject, const std::string& body, bool registers) {
+HttpMessage SchemaRegistry::post(const std::string& subject, const std::string& body,
+                                 bool registers) {
   JsonValue json = parse_json(body);
-  if (!json.is_object() || !json["schema"].is_string()) return registry_error(42201, "Invalid schema");
+  if (!json.is_object() || !json["schema"].is_string())
+    return registry_error(42201, "Invalid schema");
 
-  const Schema schema{json["schemaType"].is_string() ? plain_text_of(json["schemaType"]) : "AVRO", plain_text_of(json["schema"]),
+  const Schema schema{json["schemaType"].is_string() ? plain_text_of(json["schemaType"]) : "AVRO",
+                      plain_text_of(json["schema"]),
                       json["references"].is_array() ? plain_text_of(json["references"]) : "[]"};
-  if (registers) return version_of(subject, add(subject, schema.type, schema.text, schema.references));
-  if (!subjects_.contains(subject)) return registry_error(40401, "Subject '" + subject + "' not found.");
+  if (registers)
+    return version_of(subject, add(subject, schema.type, schema.text, schema.references));
+  if (!subjects_.contains(subject))
+    return registry_error(40401, "Subject '" + subject + "' not found.");
 
   const std::vector<std::size_t>& versions = subjects_.at(subject);
   for (std::size_t version = 1; version <= versions.size(); ++version) {

@@ -1,6 +1,8 @@
-// SchemaRegistry: the part of the REST API of Confluent's Schema Registry that serializers use. Pure.
+// SchemaRegistry: the part of the REST API of Confluent's Schema Registry that serializers use.
+// Pure.
 //
-// It stores schemas of any type, and numbers them from 1. It checks no compatibility, and says so at /config.
+// It stores schemas of any type, and numbers them from 1. It checks no compatibility, and says so
+// at /config.
 #pragma once
 
 #include <optional>
@@ -13,7 +15,8 @@ class SchemaRegistry {
  public:
   HttpMessage respond(const HttpMessage& request);
 
-  /// `type` is AVRO, PROTOBUF or JSON. `references` is a JSON array. Returns: the schema's version in the subject.
+  /// `type` is AVRO, PROTOBUF or JSON. `references` is a JSON array. Returns: the schema's version
+  /// in the subject.
   std::size_t add(const std::string& subject, const std::string& type, const std::string& text,
                   const std::string& references = "[]");
 

@@ -15,7 +15,8 @@ constexpr std::size_t schema_bytes_max = 1 << 20;
 
 class SetupDeployment final : public Deployment {
  public:
-  SetupDeployment(Run& run, Result<ServerData>& result) : run_(run), surroundings_(run, {}), result_(result) {}
+  SetupDeployment(Run& run, Result<ServerData>& result)
+      : run_(run), surroundings_(run, {}), result_(result) {}
 
   bool set_up() override {
     result_ = run_all();
@@ -26,7 +27,8 @@ class SetupDeployment final : public Deployment {
  private:
   Result<ServerData> run_all() {
     TRY(surroundings_.await_ready());
-    run_.world.restart(run_.add_node("setup", [this](Env& env) { done_ = run_steps(env); }), Duration{});
+    run_.world.restart(run_.add_node("setup", [this](Env& env) { done_ = run_steps(env); }),
+                       Duration{});
     run_.wait_until([this] { return done_.has_value(); }, no_deadline);
     TRY(*done_);
     return surroundings_.shut_down();
@@ -37,7 +39,8 @@ class SetupDeployment final : public Deployment {
       for (const std::string& item : application->setup) {
         const SetupStep step = TRY(parse_setup_step(item, spec_of(run_.scenario).programs));
         const CommandOutput output = TRY(run_step(env, *application, step));
-        if (!output.failure.empty()) return Error(Errc::invalid_argument, "the set-up '" + item + "' " + output.failure);
+        if (!output.failure.empty())
+          return Error(Errc::invalid_argument, "the set-up '" + item + "' " + output.failure);
       }
     }
     return {};
@@ -47,16 +50,19 @@ class SetupDeployment final : public Deployment {
     const bool is_relative = !step.text.starts_with('/') && application.directory.starts_with('/');
     switch (step.kind) {
       case SetupStep::Kind::sql_file:
-        return surroundings_.run_client(env, *step.server, step.server->script,
-                                        is_relative ? application.directory + "/" + step.text : step.text);
-      case SetupStep::Kind::statement: return surroundings_.run_client(env, *step.server, step.server->query, step.text);
+        return surroundings_.run_client(
+            env, *step.server, step.server->script,
+            is_relative ? application.directory + "/" + step.text : step.text);
+      case SetupStep::Kind::statement:
+        return surroundings_.run_client(env, *step.server, step.server->query, step.text);
       case SetupStep::Kind::schema: return register_schema(application, step);
       case SetupStep::Kind::command: break;
     }
 
     std::unique_ptr<sim::process::Machine>& machine = machines_[application.name];
     if (machine == nullptr) {
-      sim::process::MachineOptions options = TRY(surroundings_.machine_for(application, application.nodes().front()));
+      sim::process::MachineOptions options =
+          TRY(surroundings_.machine_for(application, application.nodes().front()));
       machine = TRY(sim::process::Machine::supervised(std::move(options)));
     }
     return surroundings_.run_command(env, *machine, "localhost", step.text);
@@ -68,16 +74,19 @@ class SetupDeployment final : public Deployment {
     std::string type = "AVRO";
     if (file.ends_with(".json")) type = "JSON";
     if (file.ends_with(".proto")) type = "PROTOBUF";
-    if (type != "PROTOBUF" && parse_json(text).is_discarded()) return CommandOutput{{}, "is no valid JSON"};
+    if (type != "PROTOBUF" && parse_json(text).is_discarded())
+      return CommandOutput{{}, "is no valid JSON"};
 
-    surroundings_.registry_named(step.server->name).add(file.substr(0, file.rfind('.')), type, text);
+    surroundings_.registry_named(step.server->name)
+        .add(file.substr(0, file.rfind('.')), type, text);
     return CommandOutput();
   }
 
   Run& run_;
   Surroundings surroundings_;
   Result<ServerData>& result_;
-  std::map<std::string, std::unique_ptr<sim::process::Machine>> machines_;  // The key is the application.
+  // The key is the application.
+  std::map<std::string, std::unique_ptr<sim::process::Machine>> machines_;
   std::optional<Result<>> done_;
 };
 
@@ -90,7 +99,9 @@ class SetupSystem final : public System {
     add_programs(all, spec_of(scenario).programs);
     return {all.servers};
   }
-  std::unique_ptr<Deployment> deploy(Run& run) const override { return std::make_unique<SetupDeployment>(run, result_); }
+  std::unique_ptr<Deployment> deploy(Run& run) const override {
+    return std::make_unique<SetupDeployment>(run, result_);
+  }
 
  private:
   Result<ServerData>& result_;
@@ -114,7 +125,8 @@ Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Prog
     return !(step.kind == SetupStep::Kind::sql_file ? program.script : program.query).empty();
   });
   if (server == programs.end()) {
-    const std::string remedy = step.kind == SetupStep::Kind::schema ? "schema-registry" : "postgres or --with mariadb";
+    const std::string remedy =
+        step.kind == SetupStep::Kind::schema ? "schema-registry" : "postgres or --with mariadb";
     return Error(Errc::invalid_argument, "no server takes '" + item + "'; add --with " + remedy);
   }
   step.server = &*server;
@@ -134,7 +146,9 @@ const Result<ServerData>& data_after_setup(const Scenario& sampled) {
   if (std::exchange(known, programs) == programs) return data;
 
   data = ServerData();
-  if (std::ranges::all_of(programs, [](const Program& one) { return one.init.empty() && one.setup.empty(); })) return data;
+  if (std::ranges::all_of(programs,
+                          [](const Program& one) { return one.init.empty() && one.setup.empty(); }))
+    return data;
 
   const SetupSystem system(data);
   Scenario scenario(system);

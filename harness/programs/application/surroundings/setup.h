@@ -11,8 +11,10 @@ struct SetupStep {
   enum class Kind : std::uint8_t {
     sql_file,   // "schema.sql" or "postgres:schema.sql"
     statement,  // "redis:SET rate 3"
-    schema,  // A schema file such as "orders-value.avsc", whose name gives the subject. The extensions .proto and .json also work.
-    command,    // Anything else goes to the shell.
+    // A schema file such as "orders-value.avsc", whose name gives the subject. The extensions
+    // .proto and .json also work.
+    schema,
+    command,  // Anything else goes to the shell.
   };
 
   Kind kind = Kind::command;
@@ -24,7 +26,8 @@ struct SetupStep {
 Result<SetupStep> parse_setup_step(const std::string& item, std::span<const Program> programs);
 
 /// The result is cached in this process and its forks. Requires: the scenario was sampled.
-/// Errors, each with the message of the server or the command: invalid_argument; unreachable; those of Machine.
+/// Errors, each with the message of the server or the command: invalid_argument; unreachable; those
+/// of Machine.
 const Result<ServerData>& data_after_setup(const Scenario& sampled);
 
 }  // namespace faultline::harness

@@ -44,7 +44,8 @@ Surroundings::Surroundings(Run& run, const ServerData& data)
 
   for (const Program& program : programs_) {
     if (program.role() != Role::server) continue;
-    for (std::size_t index = 0; std::cmp_less(index, program.count); ++index) add_server(program, index, data);
+    for (std::size_t index = 0; std::cmp_less(index, program.count); ++index)
+      add_server(program, index, data);
   }
 }
 
@@ -56,7 +57,9 @@ void Surroundings::add_server(const Program& server, std::size_t index, const Se
     serve = http_server(port, std::bind_front(&SchemaRegistry::respond, &registries_[server.name]));
   if (server.built_in == BuiltIn::http) {
     HttpPeer& peer = peers_.try_emplace(server.name, server.responses).first->second;
-    serve = http_server(port, [this, &peer](const HttpMessage& request) { return peer.respond(request, run_.world.now()); });
+    serve = http_server(port, [this, &peer](const HttpMessage& request) {
+      return peer.respond(request, run_.world.now());
+    });
   }
 
   ProgramHooks hooks{.secrets = secrets_, .is_under_test = false};
@@ -68,7 +71,8 @@ void Surroundings::add_server(const Program& server, std::size_t index, const Se
   };
 
   const std::string name = server.nodes()[index];
-  sim::process::MachineOptions options = machine_options(server, name, addresses_.hosts(), template_names(programs_, server));
+  sim::process::MachineOptions options =
+      machine_options(server, name, addresses_.hosts(), template_names(programs_, server));
   if (data.disks.contains(name)) hooks.disk = &data.disks.at(name);
   servers_.emplace_back(run_, server, std::move(options), std::move(hooks));
 }
@@ -77,7 +81,9 @@ std::vector<std::string> Surroundings::exports_of(const Program& program) const 
   std::vector<std::string> variables;
   for (const auto& [name, value] : program.exports)
     variables.push_back(name + "=" +
-                        fill_template(value.text, program, program.nodes().front(), template_names(programs_, program)).value());
+                        fill_template(value.text, program, program.nodes().front(),
+                                      template_names(programs_, program))
+                            .value());
   return variables;
 }
 
@@ -87,7 +93,8 @@ std::vector<std::string> Surroundings::shared_variables() const {
   for (const std::string& broker : broker_names(run_.scenario))
     brokers.push_back(to_string(Endpoint{address_for_program(run_.scenario, broker), broker_port}));
 
-  std::vector<std::string> variables{fmt::format("KAFKA_BOOTSTRAP_SERVERS={}", fmt::join(brokers, ","))};
+  std::vector<std::string> variables{
+      fmt::format("KAFKA_BOOTSTRAP_SERVERS={}", fmt::join(brokers, ","))};
   for (auto program = programs_.rbegin(); program != programs_.rend(); ++program)
     std::ranges::move(exports_of(*program), std::back_inserter(variables));
   return variables;
@@ -95,13 +102,15 @@ std::vector<std::string> Surroundings::shared_variables() const {
 
 // An application's command is not a template, because it comes unchanged from the user's command
 // line.
-Result<sim::process::MachineOptions> Surroundings::machine_for(const Program& application, const std::string& node) const {
+Result<sim::process::MachineOptions> Surroundings::machine_for(const Program& application,
+                                                               const std::string& node) const {
   const NodeNames& hosts = addresses_.hosts();
-  sim::process::MachineOptions options{.command = {application.command, shared_variables(), application.directory},
-                                       .hosts = hosts,
-                                       .own_host = static_cast<std::size_t>(std::ranges::find(hosts, node) - hosts.begin()),
-                                       .user = application.user,
-                                       .served = {{"localhost", broker_port}}};
+  sim::process::MachineOptions options{
+      .command = {application.command, shared_variables(), application.directory},
+      .hosts = hosts,
+      .own_host = static_cast<std::size_t>(std::ranges::find(hosts, node) - hosts.begin()),
+      .user = application.user,
+      .served = {{"localhost", broker_port}}};
   for (const std::string& broker : broker_names(run_.scenario))
     options.served.push_back({address_for_program(run_.scenario, broker), broker_port});
   for (const auto& [name, content] : application.files) options.files[name] = content.text;
@@ -109,13 +118,15 @@ Result<sim::process::MachineOptions> Surroundings::machine_for(const Program& ap
 
   std::vector<std::string>& variables = options.command.environment;
   variables.push_back("INSTANCE=" + node);
-  for (const auto& [name, value] : application.environment) variables.push_back(name + "=" + value.text);
+  for (const auto& [name, value] : application.environment)
+    variables.push_back(name + "=" + value.text);
   const PassedEnvironment passed = TRY(PassedEnvironment::of(application.pass_environment));
   variables.insert(variables.end(), passed.assignments().begin(), passed.assignments().end());
   if (application.login) TRY(PassedEnvironment::of({login_variable}));
   if (application.real_time) return options;
 
-  variables.push_back(fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}/{}", sim::process::shared_directory, assertions_file));
+  variables.push_back(fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}/{}",
+                                  sim::process::shared_directory, assertions_file));
   add_jvm_options(variables);
   return options;
 }
@@ -136,22 +147,29 @@ std::optional<ServerEnd> Surroundings::server_at(const Endpoint& target) const {
 }
 
 std::string Surroundings::server_with_id(std::int32_t id) const {
-  return id >= first_server_id ? servers_.at(static_cast<std::size_t>(id - first_server_id)).name() : "";
+  return id >= first_server_id ? servers_.at(static_cast<std::size_t>(id - first_server_id)).name()
+                               : "";
 }
 
 const HttpPeer* Surroundings::peer_named(const std::string& name) const {
   return peers_.contains(name) ? &peers_.at(name) : nullptr;
 }
 
-bool Surroundings::are_ready() const { return std::ranges::all_of(servers_, &ProgramNode::is_ready); }
+bool Surroundings::are_ready() const {
+  return std::ranges::all_of(servers_, &ProgramNode::is_ready);
+}
 
 Result<> Surroundings::await_ready() {
   for (const ProgramNode& node : servers_) {
     // A failed `init` is not retried, because a second attempt would mistake the leftover files for
     // the server's data.
-    const std::uint64_t failures_max = node.failures() + (node.program().init.empty() ? failed_starts_max : 1);
-    const auto is_decided = [&] { return node.is_ready() || node.error() || node.failures() >= failures_max; };
-    run_.wait_until(is_decided, after(run_.world.now(), grace_period + node.program().ready.within));
+    const std::uint64_t failures_max =
+        node.failures() + (node.program().init.empty() ? failed_starts_max : 1);
+    const auto is_decided = [&] {
+      return node.is_ready() || node.error() || node.failures() >= failures_max;
+    };
+    run_.wait_until(is_decided,
+                    after(run_.world.now(), grace_period + node.program().ready.within));
     if (!node.is_ready()) return Error(Errc::unreachable, node.failure_reason());
   }
   return {};
@@ -167,29 +185,34 @@ ServerData Surroundings::shut_down() {
   return data;
 }
 
-Result<CommandOutput> Surroundings::run_command(Env& env, sim::process::Machine& machine, const std::string& node,
+Result<CommandOutput> Surroundings::run_command(Env& env, sim::process::Machine& machine,
+                                                const std::string& node,
                                                 const std::string& command) {
   // The command's output is a terminal, so psql and similar tools would otherwise start a pager.
   return run(env, machine, node, {{"sh", "-c", command}, {"PAGER=cat"}});
 }
 
-Result<CommandOutput> Surroundings::run_client(Env& env, const Program& server, const std::string& client,
+Result<CommandOutput> Surroundings::run_client(Env& env, const Program& server,
+                                               const std::string& client,
                                                const std::string& argument) {
   if (of_clients_ == nullptr) {
     NodeNames hosts = addresses_.hosts();
     hosts.emplace_back("faultline");
-    const sim::process::Command shell{{"sh"}, {}, applications_of(run_.scenario).front()->directory};
+    const sim::process::Command shell{
+        {"sh"}, {}, applications_of(run_.scenario).front()->directory};
     of_clients_ = TRY(sim::process::Machine::supervised({shell, hosts, hosts.size() - 1}));
   }
 
   const std::string node = server.nodes().front();
-  const std::string script = TRY(fill_template(client, server, node, template_names(programs_, server)));
+  const std::string script =
+      TRY(fill_template(client, server, node, template_names(programs_, server)));
   sim::process::Command command{{"sh", "-c", script, server.name, argument}, exports_of(server)};
   command.environment.push_back(TRY(path_with(server.package)));
   return run(env, *of_clients_, node, command);
 }
 
-Result<CommandOutput> Surroundings::run(Env& env, sim::process::Machine& machine, const std::string& node,
+Result<CommandOutput> Surroundings::run(Env& env, sim::process::Machine& machine,
+                                        const std::string& node,
                                         const sim::process::Command& command) {
   CommandOutput output;
   std::deque<std::string> last_lines;
@@ -197,7 +220,8 @@ Result<CommandOutput> Surroundings::run(Env& env, sim::process::Machine& machine
     last_lines.push_back(secrets_.masked(line));
     hash_line(env, last_lines.back());
     if (last_lines.size() > error_lines_kept) last_lines.pop_front();
-    if (stream == sim::process::Output::standard && output.lines.size() <= output_records_max) output.lines.emplace_back(line);
+    if (stream == sim::process::Output::standard && output.lines.size() <= output_records_max)
+      output.lines.emplace_back(line);
   };
 
   RoutedNetwork network(env.network, addresses_, node);

@@ -19,7 +19,7 @@ struct ServerData {
 
 struct CommandOutput {
   std::vector<std::string> lines;  // The lines of the command's standard output.
-  std::string failure;             // Empty after exit status 0. Otherwise holds the command's own message.
+  std::string failure;  // Empty after exit status 0. Otherwise holds the command's own message.
 };
 
 class Surroundings {
@@ -30,8 +30,10 @@ class Surroundings {
   const Addresses& addresses() const { return addresses_; }
   /// Returns: nullptr if no application has asked for TLS.
   const TestCertificates* certificates() const { return certificates_ ? &*certificates_ : nullptr; }
-  /// Returns: the machine of one instance, with the variables of brokers and servers. Errors: as PassedEnvironment::of().
-  Result<sim::process::MachineOptions> machine_for(const Program& application, const std::string& node) const;
+  /// Returns: the machine of one instance, with the variables of brokers and servers. Errors: as
+  /// PassedEnvironment::of().
+  Result<sim::process::MachineOptions> machine_for(const Program& application,
+                                                   const std::string& node) const;
 
   // These four functions return nothing if there is no such server.
   ProgramNode* server_on(const std::string& node);
@@ -49,10 +51,12 @@ class Surroundings {
   ServerData shut_down();
 
   /// Runs a shell command on an application's machine. Suspends. Errors: as Machine::exec().
-  Result<CommandOutput> run_command(Env& env, sim::process::Machine& machine, const std::string& node,
-                                    const std::string& command);
-  /// Runs the `query` or the `script` of a server with one argument. Suspends. Errors: as Machine::exec().
-  Result<CommandOutput> run_client(Env& env, const Program& server, const std::string& client, const std::string& argument);
+  Result<CommandOutput> run_command(Env& env, sim::process::Machine& machine,
+                                    const std::string& node, const std::string& command);
+  /// Runs the `query` or the `script` of a server with one argument. Suspends. Errors: as
+  /// Machine::exec().
+  Result<CommandOutput> run_client(Env& env, const Program& server, const std::string& client,
+                                   const std::string& argument);
 
  private:
   void add_server(const Program& server, std::size_t index, const ServerData& data);

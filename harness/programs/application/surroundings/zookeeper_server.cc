@@ -9,7 +9,9 @@ Serve zookeeper_server(const NodeNames& ensemble, std::size_t index, std::uint16
   config.id = static_cast<std::int32_t>(index + 1);
   for (const std::string& node : ensemble) {
     const auto id = static_cast<std::int32_t>(config.members.size() + 1);
-    config.members[id] = {.address = {node, 2888}, .election_port = 3888, .client_address = Endpoint{"0.0.0.0", port}};
+    config.members[id] = {.address = {node, 2888},
+                          .election_port = 3888,
+                          .client_address = Endpoint{"0.0.0.0", port}};
   }
   config.cluster_key = ClusterKey();
   config.complete().value();

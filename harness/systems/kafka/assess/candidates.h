@@ -10,6 +10,7 @@ namespace faultline::harness::assess {
 
 /// Returns the changes that `setup` does not have yet, the cheapest first. Requires:
 /// model_of(setup) succeeds.
-std::vector<Change> candidates_against(const Setup& setup, const StandardFault& fault, Column column);
+std::vector<Change> candidates_against(const Setup& setup, const StandardFault& fault,
+                                       Column column);
 
 }  // namespace faultline::harness::assess

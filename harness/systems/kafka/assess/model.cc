@@ -37,20 +37,23 @@ std::optional<Duration> request_timeout_of(const Setup& setup, Scope client) {
 
 // Returns 0 if no setting says how many replicas the topic has.
 std::int64_t stated_replication(const Setup& setup) {
-  const std::int64_t of_brokers = setup.number(broker, "default.replication.factor").value_or(setup.has_broker_settings ? 1 : 0);
+  const std::int64_t of_brokers = setup.number(broker, "default.replication.factor")
+                                      .value_or(setup.has_broker_settings ? 1 : 0);
   return setup.number(topic, "replication.factor").value_or(std::max<std::int64_t>(of_brokers, 0));
 }
 
 std::int64_t partitions_of(const Setup& setup) {
   const std::int64_t unstated = setup.has_broker_settings ? 1 : setup.brokers;
-  return setup.number(topic, "partitions").value_or(setup.number(broker, "num.partitions").value_or(unstated));
+  return setup.number(topic, "partitions")
+      .value_or(setup.number(broker, "num.partitions").value_or(unstated));
 }
 
 Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   const std::int64_t brokers = std::min(setup.brokers, most_simulated);
   if (setup.racks > setup.brokers) return contradiction("there are more racks than brokers");
   if (stated_replication(setup) > brokers)
-    return contradiction(fmt::format("the topic has {} replicas, and there are {} brokers", stated_replication(setup), brokers));
+    return contradiction(fmt::format("the topic has {} replicas, and there are {} brokers",
+                                     stated_replication(setup), brokers));
 
   const bool is_dedicated = setup.text(broker, "process.roles") != "broker,controller";
   const std::int64_t racks = std::min(setup.racks, brokers);
@@ -61,25 +64,32 @@ Result<> add_cluster(const Setup& setup, KafkaSpec& spec) {
   spec.cluster.dedicated_controllers = {is_dedicated, is_dedicated};
 
   const std::int64_t partitions = std::min(partitions_of(setup), most_simulated);
-  Topic& orders = spec.topics.emplace_back(Topic{topic_name, {partitions, partitions}, stated_replication(setup), {}});
+  Topic& orders = spec.topics.emplace_back(
+      Topic{topic_name, {partitions, partitions}, stated_replication(setup), {}});
   for (const auto& [key, value] : setup.values) {
     const auto is_used_above = key.name == "process.roles" || key.name.ends_with("partitions") ||
-                               key.name == "replication.factor" || key.name == "default.replication.factor";
-    const bool is_moot = key.name == "offsets.topic.replication.factor" && std::stoll(value) > brokers;  // risks.h warns about a replication factor that exceeds the number of brokers.
-    if (is_used_above || is_moot || !is_simulated(key) || key.name == "controlled.shutdown.enable") continue;
+                               key.name == "replication.factor" ||
+                               key.name == "default.replication.factor";
+    // risks.h warns about a replication factor that exceeds the number of brokers.
+    const bool is_moot =
+        key.name == "offsets.topic.replication.factor" && std::stoll(value) > brokers;
+    if (is_used_above || is_moot || !is_simulated(key) || key.name == "controlled.shutdown.enable")
+      continue;
     if (key.scope == broker) spec.cluster.config[key.name] = {value};
     if (key.scope == topic) orders.config[key.name] = {value};
   }
 
   // Without controlled shutdown, a broker closes its logs cleanly but does not hand its partitions
   // over first.
-  if (setup.text(broker, "controlled.shutdown.enable") == "false") spec.cluster.config["controlled.shutdown.max.wait.ms"] = {"0"};
+  if (setup.text(broker, "controlled.shutdown.enable") == "false")
+    spec.cluster.config["controlled.shutdown.max.wait.ms"] = {"0"};
   return {};
 }
 
 Result<Producer> producer_of(const Setup& setup) {
   const bool is_librdkafka = setup.librdkafka.contains(producer);
-  Producer writer{.name = "writer", .topics = {}, .every = {20ms, 80ms}, .batch = {1, 2}, .in_flight = 1000};
+  Producer writer{
+      .name = "writer", .topics = {}, .every = {20ms, 80ms}, .batch = {1, 2}, .in_flight = 1000};
   const std::string acks = setup.text(producer, "acks").value_or("all");
   writer.acks = Acks::none;
   if (acks == "all") writer.acks = Acks::all;
@@ -93,23 +103,32 @@ Result<Producer> producer_of(const Setup& setup) {
   if (is_librdkafka) {
     // For librdkafka, 0 means no timeout. librdkafka also ends a request when the request's records
     // expire.
-    if (writer.delivery_timeout == 0s) writer.delivery_timeout = std::chrono::milliseconds(INT32_MAX);
+    if (writer.delivery_timeout == 0s)
+      writer.delivery_timeout = std::chrono::milliseconds(INT32_MAX);
     writer.delivery_timeout = writer.delivery_timeout.value_or(librdkafka_message_timeout);
     writer.request_timeout = std::min(*writer.request_timeout, *writer.delivery_timeout);
   }
 
   // The Java client turns idempotence off if the other settings do not allow it. In librdkafka,
   // idempotence is off by default.
-  const std::optional<std::int64_t> in_flight = setup.number(producer, "max.in.flight.requests.per.connection");
-  const bool may_be_idempotent = writer.acks == Acks::all && writer.retries > 0 && in_flight <= idempotent_in_flight_max;
+  const std::optional<std::int64_t> in_flight =
+      setup.number(producer, "max.in.flight.requests.per.connection");
+  const bool may_be_idempotent =
+      writer.acks == Acks::all && writer.retries > 0 && in_flight <= idempotent_in_flight_max;
   const std::optional<std::string> idempotence = setup.text(producer, "enable.idempotence");
   if (idempotence == "true" && !may_be_idempotent)
-    return contradiction("enable.idempotence=true needs acks=all, retries above 0, and at most 5 requests in flight");
-  const bool only_in_flight_forbids = !may_be_idempotent && writer.acks == Acks::all && writer.retries > 0;
+    return contradiction(
+        "enable.idempotence=true needs acks=all, retries above 0, and at most 5 requests in "
+        "flight");
+  const bool only_in_flight_forbids =
+      !may_be_idempotent && writer.acks == Acks::all && writer.retries > 0;
   if (!idempotence && only_in_flight_forbids && !is_librdkafka && setup.like != Like::kafka_3)
-    return contradiction("with more than 5 requests in flight, the producer of Kafka 4 needs enable.idempotence=false");
+    return contradiction(
+        "with more than 5 requests in flight, the producer of Kafka 4 needs "
+        "enable.idempotence=false");
   writer.idempotent = idempotence ? idempotence == "true" : may_be_idempotent && !is_librdkafka;
-  const std::int64_t usual_in_flight = is_librdkafka && !writer.idempotent ? librdkafka_in_flight : writer.requests_in_flight;
+  const std::int64_t usual_in_flight =
+      is_librdkafka && !writer.idempotent ? librdkafka_in_flight : writer.requests_in_flight;
   writer.requests_in_flight = std::min(in_flight.value_or(usual_in_flight), librdkafka_in_flight);
   return writer;
 }
@@ -122,7 +141,8 @@ Group group_of(const Setup& setup) {
   group.work = setup.work;
   if (setup.librdkafka.contains(consumer)) group.library = ClientLibrary::librdkafka;
 
-  group.batch = std::min<std::int64_t>(setup.number(consumer, "max.poll.records").value_or(500), 10'000);
+  group.batch =
+      std::min<std::int64_t>(setup.number(consumer, "max.poll.records").value_or(500), 10'000);
   group.is_static = setup.text(consumer, "group.instance.id").has_value();
   group.request_timeout = request_timeout_of(setup, consumer);
   group.metadata_max_age = time_in(setup, consumer, "metadata.max.age.ms");
@@ -132,7 +152,8 @@ Group group_of(const Setup& setup) {
   if (setup.text(consumer, "group.protocol") == "consumer") {
     group.protocols = {GroupProtocol::consumer};
   } else {
-    if (setup.text(consumer, "partition.assignment.strategy") == "cooperative") group.protocols = {GroupProtocol::cooperative};
+    if (setup.text(consumer, "partition.assignment.strategy") == "cooperative")
+      group.protocols = {GroupProtocol::cooperative};
     group.session_timeout = time_in(setup, consumer, "session.timeout.ms");
     group.heartbeat = time_in(setup, consumer, "heartbeat.interval.ms");
   }
@@ -140,22 +161,26 @@ Group group_of(const Setup& setup) {
   if (setup.text(consumer, "enable.auto.commit") == "false") {
     group.commit = setup.commits_first ? CommitMode::before : CommitMode::after;
   } else {
-    const bool stores_early = setup.librdkafka.contains(consumer) && setup.text(consumer, "enable.auto.offset.store") != "false";
+    const bool stores_early = setup.librdkafka.contains(consumer) &&
+                              setup.text(consumer, "enable.auto.offset.store") != "false";
     if (stores_early) group.commit = CommitMode::background;
     group.commit_every = time_in(setup, consumer, "auto.commit.interval.ms");
   }
   return group;
 }
 
-// Faultline's profile has shortened timeouts. A real cluster has the broker's defaults, and its clients have Java's.
+// Faultline's profile has shortened timeouts. A real cluster has the broker's defaults, and its
+// clients have Java's.
 void state_real_timeouts(Scenario& model) {
   Scenario java = model;
   spec_of(java).like = Like::kafka_4;
   KafkaSpec& spec = spec_of(model);
   for (const auto& [key, value] : server_defaults(model)) {
-    if (key.starts_with("leader.")) continue;  // These settings are skipped, because the final check waits for the preferred leaders.
-    spec.cluster.config.try_emplace(std::string(key),
-                                    broker_config_table().get(BrokerConfig(), *broker_config_table().find(key)));
+    // These settings are skipped, because the final check waits for the preferred leaders.
+    if (key.starts_with("leader.")) continue;
+    spec.cluster.config.try_emplace(
+        std::string(key),
+        broker_config_table().get(BrokerConfig(), *broker_config_table().find(key)));
   }
 
   Producer& writer = spec.producers.front();
@@ -180,17 +205,23 @@ void state_real_timeouts(Scenario& model) {
 Result<> check_times(const Setup& setup, const Scenario& model) {
   const Producer& writer = spec_of(model).producers.front();
   const ClientTimes sending = times_of(model, writer);
-  if (writer.delivery_timeout && sending.delivery < sending.request + sending.linger && !setup.librdkafka.contains(producer))
+  if (writer.delivery_timeout && sending.delivery < sending.request + sending.linger &&
+      !setup.librdkafka.contains(producer))
     return contradiction("delivery.timeout.ms must be at least linger.ms + request.timeout.ms");
   const ClientTimes reading = times_of(model, spec_of(model).groups.front());
-  if (reading.heartbeat >= reading.session) return contradiction("heartbeat.interval.ms must be less than session.timeout.ms");
+  if (reading.heartbeat >= reading.session)
+    return contradiction("heartbeat.interval.ms must be less than session.timeout.ms");
   if (setup.work.low >= reading.max_poll)
-    return contradiction("--work is longer than max.poll.interval.ms: each consumer leaves its group before it can commit");
+    return contradiction(
+        "--work is longer than max.poll.interval.ms: each consumer leaves its group before it can "
+        "commit");
   const Duration shortest = time_in(setup, broker, "group.min.session.timeout.ms").value_or(6s);
   const Duration longest = time_in(setup, broker, "group.max.session.timeout.ms").value_or(30min);
   if (spec_of(model).groups.front().protocols.front() == GroupProtocol::consumer) return {};
   if (reading.session < shortest || reading.session > longest)
-    return contradiction("session.timeout.ms must lie between group.min.session.timeout.ms and group.max.session.timeout.ms");
+    return contradiction(
+        "session.timeout.ms must lie between group.min.session.timeout.ms and "
+        "group.max.session.timeout.ms");
   return {};
 }
 
@@ -235,30 +266,44 @@ std::vector<reports::Row> model_rows(const Setup& setup, const Scenario& model) 
   const auto of = [](std::int64_t simulated, std::int64_t real, std::string_view noun) {
     return counted(simulated, noun) + (real > simulated ? fmt::format(" instead of {}", real) : "");
   };
-  const auto row_of = [](Scope scope, std::string text) { return reports::Row{std::string(to_string(scope)), std::move(text)}; };
+  const auto row_of = [](Scope scope, std::string text) {
+    return reports::Row{std::string(to_string(scope)), std::move(text)};
+  };
 
-  return {row_of(broker, fmt::format("{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
-                                     setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
-                                     counted(std::ssize(voter_names(model)),
-                                             spec.cluster.dedicated_controllers.high ? "dedicated controller" : "controller"))),
-          row_of(topic, fmt::format("{}, replication.factor={}, min.insync.replicas={}, {}",
-                                    of(orders.partitions.high, partitions_of(setup), "partition"), replication_of(model, orders),
-                                    min_insync_replicas(model, topic_name),
-                                    syncs(model, topic_name) ? "fsync before each acknowledgement"
-                                                             : "no fsync before an acknowledgement")),
-          row_of(producer, fmt::format("{}, acks={}, enable.idempotence={}", library(producer),
-                                       setup.text(producer, "acks").value_or("all"), is_idempotent(writer))),
-          row_of(consumer, fmt::format("{}, 2 members, {}, auto.offset.reset={}", library(consumer), commit_text(model, group),
-                                       reset_of(model, group) == StartAt::earliest ? "earliest" : "latest"))};
+  return {row_of(broker,
+                 fmt::format(
+                     "{}, {}, {}", of(spec.cluster.brokers.high, setup.brokers, "broker"),
+                     setup.racks == 0 ? "no broker.rack" : counted(spec.cluster.racks.high, "rack"),
+                     counted(std::ssize(voter_names(model)), spec.cluster.dedicated_controllers.high
+                                                                 ? "dedicated controller"
+                                                                 : "controller"))),
+          row_of(topic,
+                 fmt::format("{}, replication.factor={}, min.insync.replicas={}, {}",
+                             of(orders.partitions.high, partitions_of(setup), "partition"),
+                             replication_of(model, orders), min_insync_replicas(model, topic_name),
+                             syncs(model, topic_name) ? "fsync before each acknowledgement"
+                                                      : "no fsync before an acknowledgement")),
+          row_of(producer,
+                 fmt::format("{}, acks={}, enable.idempotence={}", library(producer),
+                             setup.text(producer, "acks").value_or("all"), is_idempotent(writer))),
+          row_of(consumer,
+                 fmt::format("{}, 2 members, {}, auto.offset.reset={}", library(consumer),
+                             commit_text(model, group),
+                             reset_of(model, group) == StartAt::earliest ? "earliest" : "latest"))};
 }
 
 std::vector<std::string> assumptions_of(const Setup& setup) {
-  if (setup.text(topic, "replication.factor") || setup.number(broker, "default.replication.factor") > 0) return {};
+  if (setup.text(topic, "replication.factor") ||
+      setup.number(broker, "default.replication.factor") > 0)
+    return {};
   if (stated_replication(setup) == 1)
-    return {"the topic has one replica, which is Kafka's default. If it was created with more, give --replication-factor"};
+    return {
+        "the topic has one replica, which is Kafka's default. If it was created with more, give "
+        "--replication-factor"};
   if (setup.brokers == 1) return {};
-  return {fmt::format("the topic has {} replicas. An auto-created topic has one: --replication-factor 1",
-                      std::min<std::int64_t>(setup.brokers, 3))};
+  return {fmt::format(
+      "the topic has {} replicas. An auto-created topic has one: --replication-factor 1",
+      std::min<std::int64_t>(setup.brokers, 3))};
 }
 
 }  // namespace faultline::harness::assess

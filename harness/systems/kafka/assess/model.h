@@ -17,7 +17,8 @@ inline const std::string group_name = "app";
 /// time and show nothing new.
 inline constexpr std::int64_t most_simulated = 12;
 
-/// Errors: invalid_argument, if the settings contradict each other, so that Kafka or its clients would refuse them too.
+/// Errors: invalid_argument, if the settings contradict each other, so that Kafka or its clients
+/// would refuse them too.
 Result<Scenario> model_of(const Setup& setup);
 
 /// Describes the model's effective settings, whether stated or not. Requires: `model` was built

@@ -11,7 +11,8 @@
 namespace faultline::harness::assess {
 namespace {
 
-// The search tries a new remedy, a remedy that has helped another cell, and the recommendation with this many seeds each.
+// The search tries a new remedy, a remedy that has helped another cell, and the recommendation with
+// this many seeds each.
 constexpr std::size_t seeds_of_new_remedy = 6;
 constexpr std::size_t seeds_of_known_remedy = 2;
 constexpr std::uint64_t seeds_of_recommendation = 4;
@@ -42,11 +43,14 @@ bool join_remedy(std::vector<Change>& changes, std::span<const Change> remedy, c
   return true;
 }
 
-Result<std::vector<FaultRow>> measure_again(Runs& runs, const Setup& changed, std::span<const FaultRow> table, bool hunts) {
+Result<std::vector<FaultRow>> measure_again(Runs& runs, const Setup& changed,
+                                            std::span<const FaultRow> table, bool hunts) {
   std::vector<const StandardFault*> faults;
   for (const FaultRow& row : table) faults.push_back(row.fault);
   const std::uint64_t first = table.front().runs.front().seed;
-  const SeedRange seeds{first, first + std::min<std::uint64_t>(seeds_of_recommendation, table.front().runs.size()) - 1};
+  const SeedRange seeds{
+      first,
+      first + std::min<std::uint64_t>(seeds_of_recommendation, table.front().runs.size()) - 1};
   if (!hunts) return measure_rows(runs, changed, faults, seeds);
 
   const std::vector<FaultRow> rows = TRY(measure_rows(runs, changed, faults, seeds));
@@ -56,8 +60,10 @@ Result<std::vector<FaultRow>> measure_again(Runs& runs, const Setup& changed, st
   return measure_rows(runs, changed, faults, seeds);
 }
 
-std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<const FaultRow> after) {
-  std::multimap<std::int64_t, std::string, std::greater<>> costs;  // The key is the added outage time.
+std::vector<std::string> costs_of(std::span<const FaultRow> before,
+                                  std::span<const FaultRow> after) {
+  // The key is the added outage time.
+  std::multimap<std::int64_t, std::string, std::greater<>> costs;
   for (const FaultRow& row : before) {
     const auto changed = std::ranges::find(after, row.fault, &FaultRow::fault);
     if (changed == after.end()) continue;
@@ -65,8 +71,9 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
       const std::int64_t was = row.worst(column)[column];
       const std::int64_t is = changed->median(column);
       if (is <= was + std::max(longer_by_ms, was / 4)) continue;
-      costs.emplace(is - was, fmt::format("{}: {} for {:.0f} s instead of {:.0f} s", row.fault->title, to_string(column),
-                                          in_thousands(is), in_thousands(was)));
+      costs.emplace(is - was,
+                    fmt::format("{}: {} for {:.0f} s instead of {:.0f} s", row.fault->title,
+                                to_string(column), in_thousands(is), in_thousands(was)));
     }
   }
 
@@ -74,7 +81,8 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
   const std::int64_t was = before.front().runs.front().latency_us;
   const std::int64_t is = after.front().runs.front().latency_us;
   if (is > was + was / 20)
-    phrases.push_back(fmt::format("a send takes {:.1f} ms instead of {:.1f} ms", in_thousands(is), in_thousands(was)));
+    phrases.push_back(fmt::format("a send takes {:.1f} ms instead of {:.1f} ms", in_thousands(is),
+                                  in_thousands(was)));
   for (const auto& [weight, phrase] : costs) phrases.push_back(phrase);
   if (costs.empty()) phrases.emplace_back("no outage gets longer");
   return phrases;
@@ -84,14 +92,17 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before, std::span<co
 
 Result<std::vector<Change>> RemedySearch::find(const FaultRow& row, Column column) {
   std::vector<Measured> by_impact = row.runs;
-  std::ranges::sort(by_impact, {}, [&](const Measured& run) { return std::pair(-run[column], run.seed); });
+  std::ranges::sort(by_impact, {},
+                    [&](const Measured& run) { return std::pair(-run[column], run.seed); });
   Cell cell{row, column, {}};
   for (const Measured& run : by_impact) cell.seeds.push_back(run.seed);
 
   // Another cell's remedy is tried only if it consists of this cell's candidates. An unrelated
   // change could help by chance, because any change alters the timing of a run.
   const std::vector<Change> candidates = candidates_against(setup_, *row.fault, column);
-  const auto is_candidate = [&](const Change& change) { return std::ranges::count(candidates, change) > 0; };
+  const auto is_candidate = [&](const Change& change) {
+    return std::ranges::count(candidates, change) > 0;
+  };
   for (const std::vector<Change>& known : found_) {
     if (!std::ranges::all_of(known, is_candidate)) continue;
     if (TRY(holds(cell, known, seeds_of_known_remedy))) return known;
@@ -124,8 +135,10 @@ Result<std::vector<Change>> RemedySearch::search(const Cell& cell) {
 
 bool RemedySearch::is_good(const Cell& cell, const Measured& run) const {
   const auto is_fine = [&](Column other) {
-    const bool counts_new_impact = !is_outage(other) && other != Column::redelivered && !standard_.is_bad(cell.row, other);
-    return (other != cell.column && !counts_new_impact) || run[other] <= standard_.bound(*cell.row.fault, other);
+    const bool counts_new_impact =
+        !is_outage(other) && other != Column::redelivered && !standard_.is_bad(cell.row, other);
+    return (other != cell.column && !counts_new_impact) ||
+           run[other] <= standard_.bound(*cell.row.fault, other);
   };
   return run.failure_reason.empty() && std::ranges::all_of(all_columns, is_fine);
 }
@@ -134,14 +147,16 @@ bool RemedySearch::is_good(const Cell& cell, const Measured& run) const {
 Result<> RemedySearch::prefetch(const Cell& cell, std::span<const std::vector<Change>> remedies) {
   std::vector<PlannedRun> planned;
   for (const std::vector<Change>& changes : remedies) {
-    if (is_accepted(setup_, changes)) planned.push_back({with_changes(setup_, changes), cell.row.fault, cell.seeds.front()});
+    if (is_accepted(setup_, changes))
+      planned.push_back({with_changes(setup_, changes), cell.row.fault, cell.seeds.front()});
   }
   TRY(runs_.measure(planned));
   return {};
 }
 
 // Most attempts fail with the worst seeds, so those run before the others.
-Result<bool> RemedySearch::holds(const Cell& cell, std::span<const Change> changes, std::size_t seeds) {
+Result<bool> RemedySearch::holds(const Cell& cell, std::span<const Change> changes,
+                                 std::size_t seeds) {
   if (!is_accepted(setup_, changes)) return false;
   const Setup changed = with_changes(setup_, changes);
   for (const std::size_t count : {std::size_t{1}, seeds}) {
@@ -149,13 +164,15 @@ Result<bool> RemedySearch::holds(const Cell& cell, std::span<const Change> chang
     for (std::size_t i = 0; i < std::min(count, cell.seeds.size()); ++i)
       planned.push_back({changed, cell.row.fault, cell.seeds[i]});
     const std::vector<Measured> results = TRY(runs_.measure(planned));
-    if (!std::ranges::all_of(results, [&](const Measured& run) { return is_good(cell, run); })) return false;
+    if (!std::ranges::all_of(results, [&](const Measured& run) { return is_good(cell, run); }))
+      return false;
   }
   return true;
 }
 
 Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
-                                 std::span<const std::vector<Change>> remedies, const Standard& standard, bool hunts) {
+                                 std::span<const std::vector<Change>> remedies,
+                                 const Standard& standard, bool hunts) {
   Recommendation recommendation;
   std::vector<Change>& changes = recommendation.changes;
   for (const std::vector<Change>& remedy : remedies) join_remedy(changes, remedy, setup);
@@ -170,7 +187,8 @@ Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const
     const std::vector<Change> remedy = TRY(further.find(row, Column::lost));
     has_grown = join_remedy(changes, remedy, setup) || has_grown;
   }
-  if (has_grown) recommendation.rows = TRY(measure_again(runs, with_changes(setup, changes), table, hunts));
+  if (has_grown)
+    recommendation.rows = TRY(measure_again(runs, with_changes(setup, changes), table, hunts));
 
   std::ranges::sort(changes, {}, &Change::key);
   recommendation.costs = costs_of(table, recommendation.rows);

@@ -16,7 +16,8 @@ namespace faultline::harness::assess {
 
 class RemedySearch {
  public:
-  RemedySearch(Runs& runs, const Setup& setup, const Standard& standard) : runs_(runs), setup_(setup), standard_(standard) {}
+  RemedySearch(Runs& runs, const Setup& setup, const Standard& standard)
+      : runs_(runs), setup_(setup), standard_(standard) {}
 
   /// Returns the changes, or an empty list if the candidates do not fix the cell. The errors are
   /// the same as for Runs::measure().
@@ -44,13 +45,15 @@ struct Recommendation {
   std::vector<Change> changes;  // The changes, ordered by role.
   /// The table with the changes applied, including what a hunt then finds.
   std::vector<FaultRow> rows{};
-  std::vector<std::string> costs{};  // The longer outages and slower sends that the changes cause. The greatest cost comes first.
+  /// The longer outages and slower sends that the changes cause. The greatest cost comes first.
+  std::vector<std::string> costs{};
 };
 
 /// Combines the remedies as far as Kafka accepts them together, and runs the table again. If that
 /// loses records in a new way, adds the remedy for that loss. If `hunts` is true, the faults of the
 /// hunt are tried too. Errors: as Runs::measure().
 Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
-                                 std::span<const std::vector<Change>> remedies, const Standard& standard, bool hunts);
+                                 std::span<const std::vector<Change>> remedies,
+                                 const Standard& standard, bool hunts);
 
 }  // namespace faultline::harness::assess

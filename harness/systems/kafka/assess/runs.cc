@@ -28,7 +28,9 @@ std::string failure_reason_of(const RunResult& result) {
   const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
   const auto first = std::ranges::find_if(result.sampled.faults, is_main);
   if (first == result.sampled.faults.end()) return "";
-  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0 ? "" : "the fault was not injected";
+  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0
+             ? ""
+             : "the fault was not injected";
 }
 
 Measured measured_in(const RunResult& result) {
@@ -37,13 +39,19 @@ Measured measured_in(const RunResult& result) {
   std::uint64_t failed = 0;
   for (const checkers::LogOperation& operation : result.history.operations) {
     const bool is_of_workload = operation.invoked < Time(result.sampled.duration);
-    if (is_of_workload && operation.told() != checkers::Outcome::ok) failed += result.history.sent_by(operation).size();
+    if (is_of_workload && operation.told() != checkers::Outcome::ok)
+      failed += result.history.sent_by(operation).size();
   }
   const checkers::Impact& impact = result.log.impact;
   const checkers::Service service = result.service.value_or(checkers::Service());
   const auto count = [](std::uint64_t records) { return static_cast<std::int64_t>(records); };
-  measured.values = {count(impact.gone()), count(service.duplicated),  count(service.reordered), count(service.redelivered),
-                     count(failed),      service.write_outage / 1ms, service.read_outage / 1ms};
+  measured.values = {count(impact.gone()),
+                     count(service.duplicated),
+                     count(service.reordered),
+                     count(service.redelivered),
+                     count(failed),
+                     service.write_outage / 1ms,
+                     service.read_outage / 1ms};
   measured.latency_us = service.produce_latency.median / 1us;
   return measured;
 }
@@ -51,8 +59,8 @@ Measured measured_in(const RunResult& result) {
 }  // namespace
 
 std::string_view to_string(Column column) {
-  return std::array{
-      "lost", "duplicated", "reordered", "redelivered", "failed", "no writes", "no reads"}[static_cast<std::size_t>(column)];
+  return std::array{"lost",   "duplicated", "reordered", "redelivered",
+                    "failed", "no writes",  "no reads"}[static_cast<std::size_t>(column)];
 }
 
 Result<Scenario> scenario_of(const PlannedRun& run) {
@@ -74,26 +82,33 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
   for (const PlannedRun& run : planned) {
     Scenario scenario = TRY(scenario_of(run));
     const std::string& key = keys.emplace_back(std::to_string(run.seed) + write_scenario(scenario));
-    if (!known_.contains(key) && asked.insert(key).second) missing.push_back({key, std::move(scenario), run.seed});
+    if (!known_.contains(key) && asked.insert(key).second)
+      missing.push_back({key, std::move(scenario), run.seed});
   }
 
   bool is_stopped = false;
   const auto work = [&](std::uint64_t i) {
     return nlohmann::json(measured_in(run_scenario(missing[i].scenario, missing[i].seed))).dump();
   };
-  const PoolEvents events{
-      .on_result = [&](std::uint64_t i, const std::string& response) { known_[missing[i].key] = nlohmann::json::parse(response); },
-      .on_crash = [&](std::uint64_t i,
-                      const std::string&) { known_[missing[i].key] = {.seed = missing[i].seed, .failure_reason = "crash"}; },
-      .on_tick = [&] { is_stopped = !goes_on_(count()); },
-      .enough = [&] { return is_stopped; },
-      .quiet = true};
+  const PoolEvents events{.on_result =
+                              [&](std::uint64_t i, const std::string& response) {
+                                known_[missing[i].key] = nlohmann::json::parse(response);
+                              },
+                          .on_crash =
+                              [&](std::uint64_t i, const std::string&) {
+                                known_[missing[i].key] = {.seed = missing[i].seed,
+                                                          .failure_reason = "crash"};
+                              },
+                          .on_tick = [&] { is_stopped = !goes_on_(count()); },
+                          .enough = [&] { return is_stopped; },
+                          .quiet = true};
   if (!missing.empty()) run_in_workers({0, missing.size() - 1}, jobs_, work, events);
   if (is_stopped) return Error(Errc::cancelled);
 
   std::vector<Measured> results;
   for (const std::string& key : keys) {
-    if (!known_.contains(key)) return Error(Errc::resource_exhausted, "no process could be started");
+    if (!known_.contains(key))
+      return Error(Errc::resource_exhausted, "no process could be started");
     results.push_back(known_.at(key));
   }
   return results;

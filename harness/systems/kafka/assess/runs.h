@@ -16,27 +16,30 @@
 namespace faultline::harness::assess {
 
 enum class Column : std::uint8_t {
-  lost,  // Acknowledged records that are missing from the log, or that the group has skipped.
+  lost,        // Acknowledged records that are missing from the log, or that the group has skipped.
   duplicated,  // Extra copies of records in the log.
-  reordered,  // Records that are stored after a later record of the same producer.
+  reordered,   // Records that are stored after a later record of the same producer.
   redelivered,  // Records that the group received more than once.
-  failed,  // Records for which the producer got an error.
-  no_writes,  // checkers::Service::write_outage, in milliseconds.
-  no_reads,  // checkers::Service::read_outage, in milliseconds.
+  failed,       // Records for which the producer got an error.
+  no_writes,    // checkers::Service::write_outage, in milliseconds.
+  no_reads,     // checkers::Service::read_outage, in milliseconds.
 };
-inline constexpr std::array all_columns{Column::lost,   Column::duplicated, Column::reordered, Column::redelivered,
-                                        Column::failed, Column::no_writes,  Column::no_reads};
+inline constexpr std::array all_columns{Column::lost,        Column::duplicated, Column::reordered,
+                                        Column::redelivered, Column::failed,     Column::no_writes,
+                                        Column::no_reads};
 
 /// Returns a name such as "no writes".
 std::string_view to_string(Column column);
-inline bool is_outage(Column column) { return column == Column::no_writes || column == Column::no_reads; }
+inline bool is_outage(Column column) {
+  return column == Column::no_writes || column == Column::no_reads;
+}
 
 struct Measured {
   std::uint64_t seed = 0;
   std::array<std::int64_t, all_columns.size()> values{};
   std::int64_t latency_us = 0;       // The median latency of a send.
   std::vector<std::string> rules{};  // The broken rules, including tolerated ones.
-  std::string failure_reason{};             // Why the measurements are incomplete. Empty if they are complete.
+  std::string failure_reason{};  // Why the measurements are incomplete. Empty if they are complete.
 
   std::int64_t operator[](Column column) const { return values[static_cast<std::size_t>(column)]; }
 };
@@ -56,7 +59,8 @@ Result<Scenario> scenario_of(const PlannedRun& run);
 class Runs {
  public:
   /// `goes_on` is called several times a second with the number of runs so far.
-  Runs(unsigned jobs, std::function<bool(std::uint64_t runs)> goes_on) : jobs_(jobs), goes_on_(std::move(goes_on)) {}
+  Runs(unsigned jobs, std::function<bool(std::uint64_t runs)> goes_on)
+      : jobs_(jobs), goes_on_(std::move(goes_on)) {}
 
   /// Returns a result for each run, in the same order. Requires: scenario_of() succeeds for each
   /// run.

@@ -61,7 +61,8 @@ constexpr auto all_simulated = std::to_array<Setting>({
     {consumer, "enable.auto.offset.store", 0, 0, flag},
     {consumer, "auto.commit.interval.ms", 1},
     {consumer, "auto.offset.reset", 0, 0,
-     "earliest latest none smallest=earliest beginning=earliest largest=latest end=latest error=none by_duration=none"},
+     "earliest latest none smallest=earliest beginning=earliest largest=latest end=latest "
+     "error=none by_duration=none"},
     {consumer, "group.protocol", 0, 0, "classic consumer"},
     {consumer, "partition.assignment.strategy", 0, 0, any_text},
     {consumer, "group.instance.id", 0, 0, any_text},
@@ -119,23 +120,24 @@ constexpr auto synonyms = std::to_array<Synonyms>({
 // Common settings that only librdkafka has. The list excludes librdkafka's aliases for modelled
 // settings.
 constexpr std::string_view signs_of_librdkafka =
-    "socket.timeout.ms enable.auto.offset.store metadata.broker.list sasl.username sasl.password sasl.mechanisms ssl.ca.location "
-    "ssl.key.location queue.buffering.max.messages queue.buffering.max.kbytes batch.num.messages message.max.bytes "
-    "socket.keepalive.enable enable.partition.eof statistics.interval.ms fetch.wait.max.ms "
-    "queued.min.messages debug";
+    "socket.timeout.ms enable.auto.offset.store metadata.broker.list sasl.username sasl.password "
+    "sasl.mechanisms ssl.ca.location ssl.key.location queue.buffering.max.messages "
+    "queue.buffering.max.kbytes batch.num.messages message.max.bytes socket.keepalive.enable "
+    "enable.partition.eof statistics.interval.ms fetch.wait.max.ms queued.min.messages debug";
 
 constexpr std::string_view common_client_names =
-    "bootstrap.servers client.id client.rack client.dns.lookup security.protocol retry.backoff.ms reconnect.backoff.ms "
-    "reconnect.backoff.max.ms connections.max.idle.ms interceptor.classes schema.registry.url retries";
+    "bootstrap.servers client.id client.rack client.dns.lookup security.protocol retry.backoff.ms "
+    "reconnect.backoff.ms reconnect.backoff.max.ms connections.max.idle.ms interceptor.classes "
+    "schema.registry.url retries";
 constexpr std::string_view common_producer_names =
-    "key.serializer value.serializer batch.size buffer.memory max.request.size partitioner partitioner.class transactional.id "
-    "transaction.timeout.ms";
+    "key.serializer value.serializer batch.size buffer.memory max.request.size partitioner "
+    "partitioner.class transactional.id transaction.timeout.ms";
 constexpr std::string_view common_consumer_names =
-    "group.id key.deserializer value.deserializer fetch.min.bytes fetch.max.bytes fetch.max.wait.ms max.partition.fetch.bytes "
-    "allow.auto.create.topics default.api.timeout.ms";
+    "group.id key.deserializer value.deserializer fetch.min.bytes fetch.max.bytes "
+    "fetch.max.wait.ms max.partition.fetch.bytes allow.auto.create.topics default.api.timeout.ms";
 constexpr std::string_view common_topic_names =
-    "compression.type delete.retention.ms max.message.bytes segment.bytes segment.ms message.timestamp.type "
-    "min.cleanable.dirty.ratio min.compaction.lag.ms max.compaction.lag.ms";
+    "compression.type delete.retention.ms max.message.bytes segment.bytes segment.ms "
+    "message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms max.compaction.lag.ms";
 
 template <class Matches>
 const Setting* first_setting(Scope scope, Matches matches) {
@@ -153,32 +155,41 @@ bool is_mistyped(std::string_view written, std::string_view name) {
   constexpr std::size_t short_name_max = 7;
   const bool has_swapped_letters = std::ranges::is_permutation(written, name);
   const std::size_t mistakes_max = name.size() > short_name_max || has_swapped_letters ? 2 : 1;
-  return written.size() <= name.size() + mistakes_max && edit_distance(written, name) <= mistakes_max;
+  return written.size() <= name.size() + mistakes_max &&
+         edit_distance(written, name) <= mistakes_max;
 }
 
 std::string plain_value(std::string_view name, const std::string& capitals) {
   const auto has = [&](std::string_view word) { return capitals.find(word) != std::string::npos; };
-  if (name == "process.roles") return has("BROKER") && has("CONTROLLER") ? "broker,controller" : "broker";
+  if (name == "process.roles")
+    return has("BROKER") && has("CONTROLLER") ? "broker,controller" : "broker";
   if (name == "group.instance.id") return capitals.empty() ? "" : "(set)";
   if (name == "log.dirs") return capitals.starts_with("/TMP/") || has(",/TMP/") ? "(in /tmp)" : "";
   if (name.ends_with("cleanup.policy")) return has("COMPACT") ? "compact" : "delete";
 
   // A group rebalances cooperatively only if all of its strategies are cooperative.
   const auto strategies = list_items(capitals);
-  const auto is_cooperative = [](std::string_view one) { return one.find("COOPERATIVE") != std::string_view::npos; };
-  return !strategies.empty() && std::ranges::all_of(strategies, is_cooperative) ? "cooperative" : "eager";
+  const auto is_cooperative = [](std::string_view one) {
+    return one.find("COOPERATIVE") != std::string_view::npos;
+  };
+  return !strategies.empty() && std::ranges::all_of(strategies, is_cooperative) ? "cooperative"
+                                                                                : "eager";
 }
 
 Result<std::string> checked_number(const Setting& setting, std::string_view value) {
   // The values 0 and -1 mean "all the time" or "never", which the simulated clients do not support.
-  if (is_among(setting.name, "metadata.max.age.ms auto.commit.interval.ms") && is_among(value, "0 -1")) return std::string();
+  if (is_among(setting.name, "metadata.max.age.ms auto.commit.interval.ms") &&
+      is_among(value, "0 -1"))
+    return std::string();
 
   // librdkafka takes fractions of a millisecond for linger.ms.
-  const std::string_view whole = setting.name == "linger.ms" ? value.substr(0, value.find('.')) : value;
-  const Result<std::int64_t> number = config_detail::parse_integer(setting.name, whole, setting.min, setting.max);
+  const std::string_view whole =
+      setting.name == "linger.ms" ? value.substr(0, value.find('.')) : value;
+  const Result<std::int64_t> number =
+      config_detail::parse_integer(setting.name, whole, setting.min, setting.max);
   if (number) return std::to_string(*number);
-  return Error(Errc::invalid_argument,
-               fmt::format("{}: expected a number from {} to {}", setting.name, setting.min, setting.max));
+  return Error(Errc::invalid_argument, fmt::format("{}: expected a number from {} to {}",
+                                                   setting.name, setting.min, setting.max));
 }
 
 }  // namespace
@@ -191,10 +202,14 @@ std::span<const Setting> simulated_settings() { return all_simulated; }
 std::span<const Setting> warned_settings() { return all_warned; }
 
 const Setting* find_setting(Scope scope, std::string_view name) {
-  return first_setting(scope, [&](const Setting& one) { return one.name == name || is_among(name, one.librdkafka_names); });
+  return first_setting(scope, [&](const Setting& one) {
+    return one.name == name || is_among(name, one.librdkafka_names);
+  });
 }
 
-bool is_simulated(const Key& key) { return std::ranges::count(all_simulated, key, &Setting::key) > 0; }
+bool is_simulated(const Key& key) {
+  return std::ranges::count(all_simulated, key, &Setting::key) > 0;
+}
 
 std::vector<Scope> scopes_with(std::string_view name) {
   std::vector<Scope> scopes;
@@ -217,9 +232,11 @@ const Setting* find_near_miss(Scope scope, std::string_view name) {
 
   const std::string letters = letters_of(name);
   for (const Synonyms& entry : synonyms) {
-    if (entry.scope == scope && is_among(letters, entry.others)) return find_setting(scope, entry.name);
+    if (entry.scope == scope && is_among(letters, entry.others))
+      return find_setting(scope, entry.name);
   }
-  return first_setting(scope, [&](const Setting& one) { return is_mistyped(letters, letters_of(one.name)); });
+  return first_setting(
+      scope, [&](const Setting& one) { return is_mistyped(letters, letters_of(one.name)); });
 }
 
 bool is_kafka_name(Scope scope, std::string_view name) {
@@ -227,11 +244,13 @@ bool is_kafka_name(Scope scope, std::string_view name) {
   if (scope == topic) return is_among(name, common_topic_names);
   if (scope == broker) {
     const bool is_of_zookeeper = name.starts_with("zookeeper.");
-    return is_of_zookeeper || broker_config_table().find(usual_key(name)) || std::ranges::count(other_kafka_keys(), name) > 0;
+    return is_of_zookeeper || broker_config_table().find(usual_key(name)) ||
+           std::ranges::count(other_kafka_keys(), name) > 0;
   }
 
   const bool is_of_security = name.starts_with("ssl.") || name.starts_with("sasl.");
-  return is_of_security || is_among(name, common_client_names) || is_among(name, signs_of_librdkafka) ||
+  return is_of_security || is_among(name, common_client_names) ||
+         is_among(name, signs_of_librdkafka) ||
          is_among(name, scope == producer ? common_producer_names : common_consumer_names);
 }
 
@@ -250,16 +269,20 @@ Result<std::string> checked_value(const Setting& setting, std::string_view value
   std::string expected;
   for (const std::string_view word : list_items(setting.words, " ")) {
     const std::size_t equals = word.find('=');
-    if (letters_of(word.substr(0, equals)) == letters_of(value) && word.starts_with('-') == value.starts_with('-'))
+    if (letters_of(word.substr(0, equals)) == letters_of(value) &&
+        word.starts_with('-') == value.starts_with('-'))
       return std::string(word.substr(equals + 1));
-    if (equals == std::string_view::npos) expected += fmt::format("{}{}", expected.empty() ? "" : ", ", word);
+    if (equals == std::string_view::npos)
+      expected += fmt::format("{}{}", expected.empty() ? "" : ", ", word);
   }
-  return Error(Errc::invalid_argument, fmt::format("{}: expected one of {}", setting.name, expected));
+  return Error(Errc::invalid_argument,
+               fmt::format("{}: expected one of {}", setting.name, expected));
 }
 
 std::string letters_of(std::string_view name) {
   std::string letters = in_lower_case(name);
-  std::erase_if(letters, [](char letter) { return letter == '.' || letter == '-' || letter == '_'; });
+  std::erase_if(letters,
+                [](char letter) { return letter == '.' || letter == '-' || letter == '_'; });
   return letters;
 }
 

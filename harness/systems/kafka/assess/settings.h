@@ -1,5 +1,5 @@
-// The settings of Kafka that an assessment knows: their roles, their other names, and the values that they take.
-// docs/testing/assess.md lists them.
+// The settings of Kafka that an assessment knows: their roles, their other names, and the values
+// that they take. docs/testing/assess.md lists them.
 #pragma once
 
 #include <cstdint>
@@ -54,10 +54,12 @@ std::vector<Scope> scopes_with(std::string_view name);
 /// Finds a setting by name, ignoring dots, hyphens, underscores and case. Returns nullptr if there
 /// is none.
 const Setting* find_setting_loosely(Scope scope, std::string_view name);
-/// The setting that was probably meant by a name that Kafka does not have; nullptr if there is none.
+/// The setting that was probably meant by a name that Kafka does not have; nullptr if there is
+/// none.
 const Setting* find_near_miss(Scope scope, std::string_view name);
 
-/// Whether Kafka or librdkafka has a setting of this name for the role. For clients, only the common names are known.
+/// Whether Kafka or librdkafka has a setting of this name for the role. For clients, only the
+/// common names are known.
 bool is_kafka_name(Scope scope, std::string_view name);
 /// Returns whether only a client built on librdkafka accepts this name and value.
 bool shows_librdkafka(Scope scope, std::string_view name, std::string_view value);

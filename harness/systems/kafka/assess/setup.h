@@ -29,12 +29,13 @@ struct Setup {
   /// A file or a cluster has stated the broker settings, so omitted settings have Kafka's defaults.
   bool has_broker_settings = false;
   bool has_ephemeral_storage = false;  // A broker's data is lost when its container ends.
-  bool commits_first = false;  // Whether a consumer without auto-commit commits records before it processes them.
+  /// Whether a consumer without auto-commit commits records before it processes them.
+  bool commits_first = false;
   /// The time that the consumer spends on the records of one poll.
   Range<Duration> work{20ms, 100ms};
   std::map<Key, std::string> values{};  // The values of the stated settings.
-  std::set<Scope> librdkafka{};         // The clients that are built on librdkafka and have its defaults.
-  std::set<Key> ignored{};  // The given settings that do not affect the result.
+  std::set<Scope> librdkafka{};  // The clients that are built on librdkafka and have its defaults.
+  std::set<Key> ignored{};       // The given settings that do not affect the result.
 
   /// Returns the setting's value, or nothing if it was not stated.
   std::optional<std::string> text(Scope scope, std::string_view name) const;

@@ -31,11 +31,17 @@ std::vector<StandardFault> make_standard_faults() {
       {"kill-leader", "leader killed", single, {{kill, leader}}, true},
       {"power-leader", "leader loses power", single, {{power_loss, leader}}},
       {"pause-leader", "leader paused", single, {{pause, leader}}, true},
-      // The pause is shorter than the request timeout, so the clients are still waiting when the old leader resumes.
+      // The pause is shorter than the request timeout, so the clients are still waiting when the
+      // old leader resumes.
       {"short-pause-leader", "leader paused for 16 s", single, {{pause, leader, 0s, 16s}}, true},
       {"isolate-leader", "leader isolated", single, {{partition, leader}}},
       {"kill-coordinator", "coordinator killed", single, {{kill, coordinator}}, false, "subject"},
-      {"power-coordinator", "coordinator loses power", single, {{power_loss, coordinator}}, false, "subject"},
+      {"power-coordinator",
+       "coordinator loses power",
+       single,
+       {{power_loss, coordinator}},
+       false,
+       "subject"},
       {"pause-coordinator", "coordinator paused", single, {{pause, coordinator}}},
       {"isolate-coordinator", "coordinator isolated", single, {{partition, coordinator}}},
       {"kill-controller", "controller killed", single, {{kill, controller}}, true},
@@ -46,12 +52,18 @@ std::vector<StandardFault> make_standard_faults() {
       {"power-all", "all lose power", all, {{power_loss, "all servers"}}},
       {"lost-disk", "leader loses its disk", single, {{wipe, leader}}},
       // KIP-966 addresses this case.
-      {"last-replica", "last replica loses power", sequence, {{pause, followers}, {power_loss, leader, 15s, 15s}}},
+      {"last-replica",
+       "last replica loses power",
+       sequence,
+       {{pause, followers}, {power_loss, leader, 15s, 15s}}},
       {"stale-replica",
        "stale replica returns first",
        sequence,
        {{kill, follower, 0s, 30s}, {kill, followers, 20s, 40s}, {kill, leader, 20s, 40s}}},
-      {"kill-new-leader", "new leader killed too", sequence, {{kill, leader, 0s, 40s}, {kill, "actor", 0s, 20s, election}}},
+      {"kill-new-leader",
+       "new leader killed too",
+       sequence,
+       {{kill, leader, 0s, 40s}, {kill, "actor", 0s, 20s, election}}},
       {"rolling-restart", "rolling restart", rolling_restart, {{stop, "", 0s, restart_time}}, true},
       {"kill-consumer", "consumer dies", single, {{kill, member}}, true, "actor"},
   };
@@ -78,25 +90,33 @@ StandardFault sample_combination(std::uint64_t number) {
                            Victim{"actor", "new leader", probes::leader_begins.name},
                            Victim{"actor", "committing consumer", probes::member_commits.name}};
   // The last two faults destroy unsynced data.
-  constexpr std::array blows{Blow{kill, "killed"}, Blow{pause, "paused"}, Blow{partition, "isolated"},
-                             Blow{power_loss, "loses power"}, Blow{wipe, "loses its disk"}};
+  constexpr std::array blows{Blow{kill, "killed"}, Blow{pause, "paused"},
+                             Blow{partition, "isolated"}, Blow{power_loss, "loses power"},
+                             Blow{wipe, "loses its disk"}};
 
   RandomStream random = RandomSource(number).stream("combination");
   StandardFault fault{fmt::format("hunt-{}", number), "", sequence};
   const std::uint64_t count = 2 + random.below(2);
-  for (Duration after{}; fault.steps.size() < count; after += std::chrono::seconds(random.below(16))) {
+  for (Duration after{}; fault.steps.size() < count;
+       after += std::chrono::seconds(random.below(16))) {
     // The first step has no trigger condition, so that the later steps have a fault to overlap
     // with.
-    const Victim& victim = victims[random.below(fault.steps.empty() ? victims.size() - 2 : victims.size())];
+    const Victim& victim =
+        victims[random.below(fault.steps.empty() ? victims.size() - 2 : victims.size())];
     const bool is_consumer = victim.when == probes::member_commits.name;
-    const bool may_take_data = !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
-    std::size_t choices = may_take_data && victim.node != controller ? blows.size() : blows.size() - 2;
-    // No setting keeps Kafka from electing its last leader with an empty disk, after all other replicas have crashed.
-    if (choices == blows.size() && std::ranges::count(fault.steps, followers, &FaultStep::node) > 0) --choices;
+    const bool may_take_data =
+        !fault.has_step(power_loss) && !fault.has_step(wipe) && victim.node != followers;
+    std::size_t choices =
+        may_take_data && victim.node != controller ? blows.size() : blows.size() - 2;
+    // No setting keeps Kafka from electing its last leader with an empty disk, after all other
+    // replicas have crashed.
+    if (choices == blows.size() && std::ranges::count(fault.steps, followers, &FaultStep::node) > 0)
+      --choices;
     if (is_consumer) choices = 2;
 
     const Blow& blow = blows[random.below(choices)];
-    fault.steps.push_back({blow.kind, victim.node, after, std::chrono::seconds(5 + random.below(30)), victim.when});
+    fault.steps.push_back(
+        {blow.kind, victim.node, after, std::chrono::seconds(5 + random.below(30)), victim.when});
     fault.title += fmt::format("{}{} {}", fault.title.empty() ? "" : ", ", victim.word, blow.words);
   }
   return fault;
@@ -137,7 +157,8 @@ class FaultPlanner {
         step.when = probes::member_commits.name;
       }
       add(step, node_of(step));
-      scenario_.duration = std::max(scenario_.duration, at_ + step.after + step.lasts + recovery_time);
+      scenario_.duration =
+          std::max(scenario_.duration, at_ + step.after + step.lasts + recovery_time);
     }
   }
 
@@ -145,7 +166,8 @@ class FaultPlanner {
   std::string node_of(const FaultStep& step) const {
     if (fault_.shape == rack) return first_rack();
     if (!step.node.ends_with("orders-")) return std::string(step.node);
-    const auto partitions = static_cast<std::uint64_t>(spec_of(scenario_).topics.front().partitions.high);
+    const auto partitions =
+        static_cast<std::uint64_t>(spec_of(scenario_).topics.front().partitions.high);
     return fmt::format("{}{}", step.node, seed_ % partitions);
   }
 
@@ -155,8 +177,10 @@ class FaultPlanner {
     fault.node = std::move(node);
     fault.at = {at_ + step.after, at_ + step.after};
     fault.when = step.when;
-    if (step.when == probes::member_commits.name) fault.delay = Range<Duration>{commit_delay, commit_delay};
-    (info_of(step.kind).lasts ? fault.lasts : fault.restart_after) = Range<Duration>{step.lasts, step.lasts};
+    if (step.when == probes::member_commits.name)
+      fault.delay = Range<Duration>{commit_delay, commit_delay};
+    (info_of(step.kind).lasts ? fault.lasts : fault.restart_after) =
+        Range<Duration>{step.lasts, step.lasts};
     // Clients can still reach an isolated server, so the server may acknowledge records that it
     // cannot replicate.
     if (step.kind == partition) fault.peer = "servers";
@@ -164,7 +188,8 @@ class FaultPlanner {
 
   void add_restarts(FaultStep step) {
     // Without a controlled shutdown, the controller is not told that a broker is stopping.
-    if (spec_of(scenario_).cluster.config.contains("controlled.shutdown.max.wait.ms")) step.kind = kill;
+    if (spec_of(scenario_).cluster.config.contains("controlled.shutdown.max.wait.ms"))
+      step.kind = kill;
     for (const std::string& server : server_names(scenario_)) {
       add(step, server);
       step.after += restart_interval;
@@ -197,8 +222,11 @@ class FaultPlanner {
     if (spec_of(scenario_).cluster.racks.high > 0) return "rack-0";
     std::string list;
     const std::vector<std::string> brokers = broker_names(scenario_);
-    for (std::size_t i = 0; i < brokers.size(); i += unknown_racks) list += (i == 0 ? "" : ", ") + brokers[i];
-    return spec_of(scenario_).cluster.dedicated_controllers.high ? list + ", " + voter_names(scenario_).front() : list;
+    for (std::size_t i = 0; i < brokers.size(); i += unknown_racks)
+      list += (i == 0 ? "" : ", ") + brokers[i];
+    return spec_of(scenario_).cluster.dedicated_controllers.high
+               ? list + ", " + voter_names(scenario_).front()
+               : list;
   }
 
   Scenario& scenario_;
@@ -209,8 +237,12 @@ class FaultPlanner {
 
 }  // namespace
 
-bool StandardFault::has_step(FaultKind kind) const { return std::ranges::count(steps, kind, &FaultStep::kind) > 0; }
-bool StandardFault::hits_controller() const { return std::ranges::count(steps, controller, &FaultStep::node) > 0; }
+bool StandardFault::has_step(FaultKind kind) const {
+  return std::ranges::count(steps, kind, &FaultStep::kind) > 0;
+}
+bool StandardFault::hits_controller() const {
+  return std::ranges::count(steps, controller, &FaultStep::node) > 0;
+}
 
 std::span<const StandardFault> standard_faults() {
   static const std::vector<StandardFault> faults = make_standard_faults();
@@ -221,7 +253,8 @@ std::span<const StandardFault> fault_combinations() {
   static const std::vector<StandardFault> faults = [] {
     constexpr std::uint64_t count = 40;
     std::vector<StandardFault> sampled;
-    for (std::uint64_t number = 1; number <= count; ++number) sampled.push_back(sample_combination(number));
+    for (std::uint64_t number = 1; number <= count; ++number)
+      sampled.push_back(sample_combination(number));
     return sampled;
   }();
   return faults;
@@ -229,7 +262,8 @@ std::span<const StandardFault> fault_combinations() {
 
 std::optional<Scenario> with_fault(Scenario model, const StandardFault& fault, std::uint64_t seed) {
   const Range<Duration> moments = fault.has_step(power_loss) ? first_power_loss : first_fault;
-  const Duration at = RandomSource(seed).stream("moment of the fault").between(moments.low, moments.high);
+  const Duration at =
+      RandomSource(seed).stream("moment of the fault").between(moments.low, moments.high);
   model.name = fault.name;
   FaultPlanner(model, fault, seed, std::chrono::floor<std::chrono::milliseconds>(at)).plan();
   return problems_of(model).empty() ? std::optional(std::move(model)) : std::nullopt;

@@ -25,8 +25,10 @@ inline constexpr Duration restart_time = 5s;
 /// One of the faults that make up a row.
 struct FaultStep {
   FaultKind kind;
-  std::string_view node;  // The target, named as in a scenario. The seed chooses the partition for a role that ends in "orders-".
-  Duration after{};       // The delay after the first step.
+  /// The target, named as in a scenario. The seed chooses the partition for a role that ends in
+  /// "orders-".
+  std::string_view node;
+  Duration after{};  // The delay after the first step.
   Duration lasts = fault_time;
   std::string_view when{};  // The probe that the step waits for, if any.
 };

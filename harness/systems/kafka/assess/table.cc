@@ -21,7 +21,9 @@ std::string rule_among(const Measured& run, bool (*fits)(std::string_view rule))
   return found == run.rules.end() ? "" : *found;
 }
 
-bool is_reordering(std::string_view rule) { return rule == anomaly::nonmonotonic_send || rule == anomaly::int_nonmonotonic_send; }
+bool is_reordering(std::string_view rule) {
+  return rule == anomaly::nonmonotonic_send || rule == anomaly::int_nonmonotonic_send;
+}
 
 Property bound_on(Measure measure, Duration most) {
   Property property;
@@ -44,7 +46,8 @@ const Measured& FaultRow::worst(Column column) const {
 }
 
 const Measured* FaultRow::first_aborted() const {
-  const auto found = std::ranges::find_if(runs, [](const Measured& run) { return !run.failure_reason.empty(); });
+  const auto found =
+      std::ranges::find_if(runs, [](const Measured& run) { return !run.failure_reason.empty(); });
   return found == runs.end() ? nullptr : &*found;
 }
 
@@ -52,15 +55,19 @@ std::int64_t Standard::bound(const StandardFault& fault, Column column) const {
   if (!is_outage(column)) return 0;
   if (!fault.allows_failover()) return INT64_MAX;
   const Duration longest = outage_max.value_or(whole_fault);
-  return (fault.shape == StandardFault::Shape::rolling_restart ? std::min(longest, whole_restart) : longest) / 1ms;
+  return (fault.shape == StandardFault::Shape::rolling_restart ? std::min(longest, whole_restart)
+                                                               : longest) /
+         1ms;
 }
 
-Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::span<const StandardFault* const> faults,
+Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup,
+                                           std::span<const StandardFault* const> faults,
                                            SeedRange seeds) {
   std::vector<PlannedRun> planned;
   for (const StandardFault* fault : faults) {
     if (!scenario_of({setup, fault, 1})) continue;
-    for (std::uint64_t i = 0; i < seeds.size(); ++i) planned.push_back({setup, fault, seeds.first + i});
+    for (std::uint64_t i = 0; i < seeds.size(); ++i)
+      planned.push_back({setup, fault, seeds.first + i});
   }
   const std::vector<Measured> results = TRY(runs.measure(planned));
   std::vector<FaultRow> rows;
@@ -71,17 +78,22 @@ Result<std::vector<FaultRow>> measure_rows(Runs& runs, const Setup& setup, std::
   return rows;
 }
 
-Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table, std::uint64_t seed) {
+Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const FaultRow> table,
+                               std::uint64_t seed) {
   std::vector<const StandardFault*> faults;
   for (const StandardFault& fault : fault_combinations()) faults.push_back(&fault);
   std::vector<FaultRow> tried = TRY(measure_rows(runs, setup, faults, {seed, seed}));
   std::erase_if(tried, [](const FaultRow& row) { return row.first_aborted() != nullptr; });
-  std::ranges::sort(tried, {}, [](const FaultRow& row) { return std::pair(row.fault->steps.size(), row.fault->name); });
+  std::ranges::sort(tried, {}, [](const FaultRow& row) {
+    return std::pair(row.fault->steps.size(), row.fault->name);
+  });
 
   Hunt hunt{std::ssize(tried), {}};
   for (const Column column : {Column::lost, Column::duplicated, Column::reordered}) {
     const auto shows_impact = [&](const FaultRow& row) { return row.worst(column)[column] > 0; };
-    const auto is_known = [&](const FaultRow& row) { return row.fault->allows_failover() && shows_impact(row); };
+    const auto is_known = [&](const FaultRow& row) {
+      return row.fault->allows_failover() && shows_impact(row);
+    };
     const auto found = std::ranges::find_if(tried, shows_impact);
     if (found == tried.end() || std::ranges::any_of(table, is_known)) continue;
     if (std::ranges::count(hunt.found, found->fault) == 0) hunt.found.push_back(found->fault);
@@ -89,7 +101,8 @@ Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const F
   return hunt;
 }
 
-Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const Standard& standard) {
+Failure failure_of(const Setup& setup, const FaultRow& row, Column column,
+                   const Standard& standard) {
   const Measured& run = row.worst(column);
   Failure failure{.scenario = *scenario_of({setup, row.fault, run.seed}), .seed = run.seed};
   KafkaSpec& spec = spec_of(failure.scenario);
@@ -103,7 +116,9 @@ Failure failure_of(const Setup& setup, const FaultRow& row, Column column, const
     spec.properties.push_back(bound_on(measure, most));
   };
 
-  const Duration outage = is_outage(column) ? std::chrono::milliseconds(standard.bound(*row.fault, column)) : Duration{};
+  const Duration outage = is_outage(column)
+                              ? std::chrono::milliseconds(standard.bound(*row.fault, column))
+                              : Duration{};
   switch (column) {
     case Column::lost:
       failure.rule = rule_among(run, checkers::is_loss);

@@ -5,10 +5,10 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
-#include "harness/systems/kafka/monitors/file_monitor.h"
-#include "harness/systems/kafka/monitors/replay_monitor.h"
 #include "harness/systems/kafka/cluster/second_disk.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/monitors/file_monitor.h"
+#include "harness/systems/kafka/monitors/replay_monitor.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "quorum/node/recovery.h"
 
@@ -57,7 +57,8 @@ void BrokerHost::run(Env& env) {
   if (!ended) {
     if (ended.error() == Errc::cancelled) return;
     check_end(ended.error());
-    if (ended.error() == Errc::corrupt) env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
+    if (ended.error() == Errc::corrupt)
+      env.trace.emit(broker_gave_up, {{"why", ended.error().detail}});
     const bool did_not_start = ended.error() == Errc::corrupt && !opened_;
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
@@ -69,7 +70,8 @@ void BrokerHost::run(Env& env) {
 // as a new node.
 Result<> BrokerHost::format(Env& env) {
   if (formatted_ || !server_.format) return {};
-  Result<> done = format_storage(env, *server_.format, std::chrono::milliseconds(server_.config.disk_timeout_ms));
+  Result<> done = format_storage(env, *server_.format,
+                                 std::chrono::milliseconds(server_.config.disk_timeout_ms));
   if (!done && !(done.error() == Errc::already_exists)) return done;
   formatted_ = true;
   return {};
@@ -77,8 +79,11 @@ Result<> BrokerHost::format(Env& env) {
 
 Result<> BrokerHost::recover(Env& env) {
   const Duration timeout = std::chrono::milliseconds(server_.config.disk_timeout_ms);
-  const std::unique_ptr<DataDirectory> directory = TRY(DataDirectory::open(env, std::nullopt, timeout));
-  return TRY(quorum::Recovery::open(env, replica_key(directory->node_id(), directory->directory_id()))).force();
+  const std::unique_ptr<DataDirectory> directory =
+      TRY(DataDirectory::open(env, std::nullopt, timeout));
+  return TRY(quorum::Recovery::open(env,
+                                    replica_key(directory->node_id(), directory->directory_id())))
+      .force();
 }
 
 Result<> BrokerHost::serve(Env& env, Event& stop) {
@@ -90,7 +95,8 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     state_.security->servers.started(node_id(), state_.now());
   }
   if (incarnation_ == 1) {
-    for (const auto& [key, value] : state_.spec.cluster.first_config) TRY(set_broker_config(config, key, value.text));
+    for (const auto& [key, value] : state_.spec.cluster.first_config)
+      TRY(set_broker_config(config, key, value.text));
   }
 
   Event look;
@@ -101,11 +107,14 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     look_ = &look;
     broker.quorum().on_rejection([this, told = false](const Error& why) mutable {
       if (!std::exchange(told, true))
-        state_.unexpected_error(name(), "faulty-voter", "a member of the quorum is faulty: " + to_string(why));
+        state_.unexpected_error(name(), "faulty-voter",
+                                "a member of the quorum is faulty: " + to_string(why));
     });
     histories_.watch(name(), broker.quorum());
     if (!state_.checks_invariants()) return;
-    broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) { votes_.stepped(core, effects); });
+    broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) {
+      votes_.stepped(core, effects);
+    });
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
 
@@ -130,7 +139,8 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     look_ = nullptr;
   };
 
-  if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role()) return run_broker(env, config, stop, watch);
+  if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role())
+    return run_broker(env, config, stop, watch);
   SecondDisk second(env.disk, second_root(), second_failed_);
   second_failed_ = state_.now() < second_fails_until_;
   if (!second_failed_) TRY(mount_second_disk(env));
@@ -138,7 +148,9 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   return run_broker(env, config, stop, watch, {{"second", static_cast<Disk*>(&second)}});
 }
 
-std::string BrokerHost::second_root() const { return std::string(second_disk_prefix) + std::to_string(second_disks_lost_); }
+std::string BrokerHost::second_root() const {
+  return std::string(second_disk_prefix) + std::to_string(second_disks_lost_);
+}
 
 // The broker formats its original disk itself. The operator formats a replacement disk.
 Result<> BrokerHost::mount_second_disk(Env& env) {
@@ -146,7 +158,8 @@ Result<> BrokerHost::mount_second_disk(Env& env) {
   TRY(create_directories(env.disk, second_root(), after(env.clock.now(), timeout)));
   if (second_disks_lost_ == 0) return {};
   SecondDisk disk(env.disk, second_root(), second_failed_);
-  Env on_it{env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+  Env on_it{env.clock, env.network, disk,        env.random,
+            env.tasks, env.trace,   env.buggify, env.secrets};
   StorageFormat format = *server_.format;
   format.directory_id = Uuid::of(second_disks_lost_, incarnation_);
   format.holds_metadata = false;
@@ -186,11 +199,14 @@ void BrokerHost::replace_disk() {
 // unexpected.
 void BrokerHost::check_end(const Error& error) {
   const Scenario& scenario = state_.scenario;
-  const auto endangers = [&](const FaultSpec& fault) { return endangers_data(scenario, fault.kind, fault); };
-  const bool damaged =
-      !scenario.bugs.empty() || state_.damage.affected_quorum(node_id()) || std::ranges::any_of(scenario.faults, endangers);
+  const auto endangers = [&](const FaultSpec& fault) {
+    return endangers_data(scenario, fault.kind, fault);
+  };
+  const bool damaged = !scenario.bugs.empty() || state_.damage.affected_quorum(node_id()) ||
+                       std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && error == Errc::corrupt)) return;
-  state_.unexpected_error(name(), "broker-ended/" + std::string(to_string(error.code)), "the broker ended: " + to_string(error));
+  state_.unexpected_error(name(), "broker-ended/" + std::string(to_string(error.code)),
+                          "the broker ended: " + to_string(error));
 }
 
 void BrokerHost::tick() {
@@ -198,14 +214,18 @@ void BrokerHost::tick() {
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
 
   if (state_.checks_invariants()) monitor_.check(incarnation_, *broker);
-  if (level_of(broker->image(), metadata::metadata_version) > broker->config().metadata_version_max) {
-    state_.unexpected_error(name(), "unknown-metadata-version",
-                    "the cluster uses a level of metadata.version that this broker does not know");
+  if (level_of(broker->image(), metadata::metadata_version) >
+      broker->config().metadata_version_max) {
+    state_.unexpected_error(
+        name(), "unknown-metadata-version",
+        "the cluster uses a level of metadata.version that this broker does not know");
   }
   if (lacks_directory() && state_.now() >= second_fails_until_) return stop(operator_delay);
 
   // The broker restores a damaged log by itself, and a restart would only interrupt the restore.
-  const auto is_being_restored = [&](const TopicIdPartition& log) { return broker->replicas().log_state(log).has_value(); };
+  const auto is_being_restored = [&](const TopicIdPartition& log) {
+    return broker->replicas().log_state(log).has_value();
+  };
   if (std::ranges::all_of(broker->replicas().offline(), is_being_restored)) {
     offline_since_ = no_deadline;
     offline_timeout_ = offline_timeout_min;
@@ -229,7 +249,8 @@ void BrokerHost::stop(Duration restart_after) {
 }
 
 std::string BrokerHost::address() const {
-  return state_.spec.programs.empty() ? name() + ".at-" + std::to_string(moves_) : address_for_program(state_.scenario, name());
+  return state_.spec.programs.empty() ? name() + ".at-" + std::to_string(moves_)
+                                      : address_for_program(state_.scenario, name());
 }
 
 void BrokerHost::move() {

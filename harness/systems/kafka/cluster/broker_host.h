@@ -20,8 +20,13 @@ namespace faultline::harness {
 
 class BrokerHost {
  public:
-  BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, HistoryMonitor& histories, Server server)
-      : state_(state), monitor_(monitor), votes_(votes), histories_(histories), server_(std::move(server)) {}
+  BrokerHost(RunState& state, LogMonitor& monitor, VoteMonitor& votes, HistoryMonitor& histories,
+             Server server)
+      : state_(state),
+        monitor_(monitor),
+        votes_(votes),
+        histories_(histories),
+        server_(std::move(server)) {}
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
 
@@ -67,14 +72,18 @@ class BrokerHost {
   const std::string& name() const { return server_.name; }
   std::int32_t node_id() const { return server_.config.node_id; }
   /// Returns the machine's host names: its permanent name and its current address.
-  std::vector<std::string> hosts() const { return name() == address() ? std::vector{name()} : std::vector{name(), address()}; }
+  std::vector<std::string> hosts() const {
+    return name() == address() ? std::vector{name()} : std::vector{name(), address()};
+  }
   void set_node(sim::NodeId node) { node_ = node; }
   sim::NodeId node() const { return node_; }
   std::uint64_t starts() const { return incarnation_; }
   /// Returns whether the broker serves clients. For a controller, returns whether it has started.
   bool serves() const { return ready_; }
   /// Returns the running process, or nullptr if there is none to inspect.
-  Broker* broker() const { return broker_ != nullptr && state_.world.is_running(node_) ? broker_ : nullptr; }
+  Broker* broker() const {
+    return broker_ != nullptr && state_.world.is_running(node_) ? broker_ : nullptr;
+  }
 
  private:
   std::string address() const;
@@ -103,7 +112,7 @@ class BrokerHost {
   Time second_fails_until_{};
   std::uint64_t second_disks_lost_ = 0;
   Broker* broker_ = nullptr;  // Null while no broker exists.
-  bool opened_ = false;  // Whether the current or most recent process has opened its disk.
+  bool opened_ = false;       // Whether the current or most recent process has opened its disk.
   bool ready_ = false;
   Event* stop_ = nullptr;  // The stop event of the current process.
   /// Belongs to the current broker. The event is set while a check is in progress.

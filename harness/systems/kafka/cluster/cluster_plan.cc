@@ -18,7 +18,9 @@ Uuid sample_id(const RandomSource& source, std::string_view name) {
 class Plan {
  public:
   Plan(const Scenario& scenario, std::uint64_t seed)
-      : scenario_(scenario), ids_(RandomSource(seed).child("cluster ids")), voters_(voter_names(scenario)) {}
+      : scenario_(scenario),
+        ids_(RandomSource(seed).child("cluster ids")),
+        voters_(voter_names(scenario)) {}
 
   Result<std::vector<Server>> run() const {
     std::vector<Server> servers;
@@ -27,9 +29,13 @@ class Plan {
   }
 
  private:
-  bool is_voter(const std::string& name) const { return std::find(voters_.begin(), voters_.end(), name) != voters_.end(); }
+  bool is_voter(const std::string& name) const {
+    return std::find(voters_.begin(), voters_.end(), name) != voters_.end();
+  }
 
-  static std::string quorum_address(const std::string& name) { return name + ":" + std::to_string(controller_port); }
+  static std::string quorum_address(const std::string& name) {
+    return name + ":" + std::to_string(controller_port);
+  }
 
   Result<Server> server(const std::string& name) const {
     Server server{.name = name, .config = {}, .format = {}};
@@ -48,13 +54,15 @@ class Plan {
     if (scenario_.disk.capacity_bytes == 0) config.disk_reserve_bytes = 0;
 
     fit_coordinators(config);
-    for (const auto& [key, value] : server_defaults(scenario_)) TRY(set_broker_config(config, key, value));
+    for (const auto& [key, value] : server_defaults(scenario_))
+      TRY(set_broker_config(config, key, value));
     if (is_cluster(scenario_)) {
       join(server);
       if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));
     }
 
-    for (const auto& [key, value] : spec_of(scenario_).cluster.config) TRY(set_broker_config(config, key, value.text));
+    for (const auto& [key, value] : spec_of(scenario_).cluster.config)
+      TRY(set_broker_config(config, key, value.text));
     TRY(config.validate());
     return server;
   }
@@ -64,7 +72,8 @@ class Plan {
   void fit_coordinators(BrokerConfig& config) const {
     const auto replicas = static_cast<std::int16_t>(replication_of(scenario_, Topic()));
     config.offsets_topic_num_partitions = config.transaction_state_log_num_partitions = 2;
-    config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor = replicas;
+    config.offsets_topic_replication_factor = config.transaction_state_log_replication_factor =
+        replicas;
     config.transaction_state_log_min_isr = std::min<std::int16_t>(replicas, 2);
   }
 
@@ -73,8 +82,10 @@ class Plan {
     const char* broker_roles = is_voter(server.name) ? "broker,controller" : "broker";
     config.process_roles = is_broker(server.name) ? broker_roles : "controller";
     config.cluster_id = to_string(sample_id(ids_, "cluster"));
-    std::ranges::copy(sample_id(ids_, "cluster key").bytes, config.cluster_key.emplace().secret.begin());
-    if (is_voter(server.name)) config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
+    std::ranges::copy(sample_id(ids_, "cluster key").bytes,
+                      config.cluster_key.emplace().secret.begin());
+    if (is_voter(server.name))
+      config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
     StorageFormat& format = server.format.emplace();
     format.node_id = config.node_id;
     format.cluster_id = config.cluster_id;
@@ -82,8 +93,10 @@ class Plan {
     std::vector<raft::Voter> voters;
     for (const std::string& voter : voters_) {
       std::string& all = config.controller_quorum_bootstrap_servers;
-      all += (all.empty() ? "" : ",") + std::to_string(server_id(voter)) + "@" + quorum_address(voter);
-      voters.push_back({.key = replica_key(server_id(voter), sample_id(ids_, voter)), .endpoint = quorum_address(voter)});
+      all +=
+          (all.empty() ? "" : ",") + std::to_string(server_id(voter)) + "@" + quorum_address(voter);
+      voters.push_back({.key = replica_key(server_id(voter), sample_id(ids_, voter)),
+                        .endpoint = quorum_address(voter)});
     }
     if (is_voter(server.name)) format.voters = raft::VoterSet(std::move(voters));
   }
@@ -97,7 +110,9 @@ class Plan {
 
 bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
 
-std::int32_t server_id(const std::string& name) { return std::stoi(name.substr(name.find('-') + 1)); }
+std::int32_t server_id(const std::string& name) {
+  return std::stoi(name.substr(name.find('-') + 1));
+}
 
 std::string address_for_program(const Scenario& scenario, const std::string& server) {
   const bool is_real = spec_of(scenario).programs.front().real_time && is_broker(server);
@@ -105,9 +120,12 @@ std::string address_for_program(const Scenario& scenario, const std::string& ser
 }
 
 bool is_cluster(const Scenario& scenario) {
-  return spec_of(scenario).cluster.brokers.high > 1 || spec_of(scenario).cluster.dedicated_controllers.high;
+  return spec_of(scenario).cluster.brokers.high > 1 ||
+         spec_of(scenario).cluster.dedicated_controllers.high;
 }
 
-Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) { return Plan(scenario, seed).run(); }
+Result<std::vector<Server>> plan_cluster(const Scenario& scenario, std::uint64_t seed) {
+  return Plan(scenario, seed).run();
+}
 
 }  // namespace faultline::harness

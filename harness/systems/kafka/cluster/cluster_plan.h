@@ -1,4 +1,5 @@
-// The processes of a scenario's cluster: who they are, how each is configured, and what its disk is formatted with.
+// The processes of a scenario's cluster: who they are, how each is configured, and what its disk is
+// formatted with.
 #pragma once
 
 #include <optional>

@@ -17,8 +17,10 @@ constexpr Duration role_refresh_interval = 500ms;
 
 TemplateNames broker_template_names(const Scenario& scenario) {
   std::string config;
-  for (const auto& [key, value] : spec_of(scenario).cluster.config) config += key + "=" + value.text + "\n";
-  return {{{"peers", broker_names(scenario)}, {"voters", voter_names(scenario)}}, {{"config", config}}};
+  for (const auto& [key, value] : spec_of(scenario).cluster.config)
+    config += key + "=" + value.text + "\n";
+  return {{{"peers", broker_names(scenario)}, {"voters", voter_names(scenario)}},
+          {{"config", config}}};
 }
 
 class ProgramBrokers final : public KafkaDeployment {
@@ -35,7 +37,8 @@ class ProgramBrokers final : public KafkaDeployment {
     if (!are_ready_ || !clients_->create_topics()) return false;
     run_.world.restart(observer_, Duration{});
     const auto all_lead = [this] { return partitions_.size() == state_.partitions_of({}).size(); };
-    return is_set_up_ = run_.wait_until(all_lead, after(state_.now(), catch_up_bound(run_.scenario)));
+    return is_set_up_ =
+               run_.wait_until(all_lead, after(state_.now(), catch_up_bound(run_.scenario)));
   }
 
   void stop_workload() override {
@@ -53,18 +56,22 @@ class ProgramBrokers final : public KafkaDeployment {
     servers_.check();
     if (!are_ready_) return;
     collect_findings(state_, {.clients = *clients_,
-                   .retention = retention_,
-                   .not_converged = {},
-                   .core_failure = {},
-                   .proof = {run_.began(), state_.now()},
-                   .set_up = is_set_up_});
+                              .retention = retention_,
+                              .not_converged = {},
+                              .core_failure = {},
+                              .proof = {run_.began(), state_.now()},
+                              .set_up = is_set_up_});
   }
 
   void report_unexpected_errors() override { harness::report_unexpected_errors(state_); }
-  void on_fault(const FaultSpec& fault, const std::string& node) override { servers_.on_fault(fault, node); }
+  void on_fault(const FaultSpec& fault, const std::string& node) override {
+    servers_.on_fault(fault, node);
+  }
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
-  std::string server_with_id(std::int32_t id) const override { return "broker-" + std::to_string(id); }
+  std::string server_with_id(std::int32_t id) const override {
+    return "broker-" + std::to_string(id);
+  }
 
   NodeNames resolve(std::string_view role) const override {
     const Target target = *parse_target(role);
@@ -82,23 +89,28 @@ class ProgramBrokers final : public KafkaDeployment {
  private:
   // An isolated broker reports stale leaders, so the highest leader epoch wins.
   void follow_leaders(Env& env) {
-    client::Cluster cluster(env, state_.cluster_config("observer", role_refresh_interval), "observer");
+    client::Cluster cluster(env, state_.cluster_config("observer", role_refresh_interval),
+                            "observer");
     do {
       const client::ClientResult<client::Metadata> told =
           cluster.describe(std::nullopt, after(env.clock.now(), role_refresh_interval));
-      for (const TopicPartition& name : told ? state_.partitions_of({}) : std::vector<TopicPartition>()) {
+      for (const TopicPartition& name :
+           told ? state_.partitions_of({}) : std::vector<TopicPartition>()) {
         const auto topic = told->topics.find(name.topic);
-        if (topic == told->topics.end() || !topic->second.partitions.contains(name.partition)) continue;
+        if (topic == told->topics.end() || !topic->second.partitions.contains(name.partition))
+          continue;
         const client::PartitionMetadata& partition = topic->second.partitions.at(name.partition);
         if (partition.leader < 0) continue;
 
-        client::PartitionMetadata& known = partitions_.try_emplace(to_string(name), partition).first->second;
+        client::PartitionMetadata& known =
+            partitions_.try_emplace(to_string(name), partition).first->second;
         if (partition.leader_epoch <= known.leader_epoch) continue;
         known = partition;
-        run_.events.add({"partition.leader",
-                         "broker-" + std::to_string(known.leader),
-                         "leads " + to_string(name) + " in leader epoch " + std::to_string(known.leader_epoch),
-                         {name}});
+        run_.events.add(
+            {"partition.leader",
+             "broker-" + std::to_string(known.leader),
+             "leads " + to_string(name) + " in leader epoch " + std::to_string(known.leader_epoch),
+             {name}});
       }
     } while (sleep_until(after(env.clock.now(), role_refresh_interval)));
   }
@@ -111,7 +123,8 @@ class ProgramBrokers final : public KafkaDeployment {
   RetentionMonitor retention_;  // This monitor receives no events from external brokers.
   ServerPrograms servers_;
   std::optional<ScenarioClients> clients_;
-  std::map<std::string, client::PartitionMetadata> partitions_;  // Each partition's last metadata that had a leader, keyed by partition name.
+  // Each partition's last metadata that had a leader, keyed by partition name.
+  std::map<std::string, client::PartitionMetadata> partitions_;
   bool are_ready_ = false;
   bool is_set_up_ = false;
 };
@@ -123,13 +136,17 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
 
   const KafkaSpec& spec = spec_of(scenario);
   const Cluster& cluster = spec.cluster;
-  check_program(cluster.program, true, broker_template_names(scenario), "cluster.program", problems);
+  check_program(cluster.program, true, broker_template_names(scenario), "cluster.program",
+                problems);
   if (!is_like_kafka(scenario))
     problems.add("cluster.program",
-                 "set like = \"kafka-4\" or \"kafka-3\", so that the clients wait as long as real brokers take");
+                 "set like = \"kafka-4\" or \"kafka-3\", so that the clients wait as long as real "
+                 "brokers take");
 
   const auto refuse = [&](bool is_used, const std::string& path) {
-    if (is_used) problems.add(path, "this setting needs Faultline's own broker, but the brokers are a program");
+    if (is_used)
+      problems.add(path,
+                   "this setting needs Faultline's own broker, but the brokers are a program");
   };
   refuse(cluster.dedicated_controllers.high, "cluster.dedicated_controllers");
   refuse(cluster.racks.high > 0, "cluster.racks");
@@ -140,9 +157,13 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
   refuse(spec.liveness.core != CoreKind::all, "liveness.core");
   refuse(!spec.properties.empty(), "property");
   refuse(!scenario.bugs.empty(), "bugs");
-  refuse(any_admin_does(scenario, AdminAction::recreate_topic) || any_admin_does(scenario, AdminAction::change_voters), "admin");
+  refuse(any_admin_does(scenario, AdminAction::recreate_topic) ||
+             any_admin_does(scenario, AdminAction::change_voters),
+         "admin");
 }
 
-std::unique_ptr<KafkaDeployment> deploy_program_brokers(Run& run) { return std::make_unique<ProgramBrokers>(run); }
+std::unique_ptr<KafkaDeployment> deploy_program_brokers(Run& run) {
+  return std::make_unique<ProgramBrokers>(run);
+}
 
 }  // namespace faultline::harness

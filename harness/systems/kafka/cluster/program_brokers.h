@@ -1,5 +1,6 @@
-// A cluster whose brokers are an unmodified program, such as Apache Kafka itself: `[cluster.program]`. The clients and the
-// checkers of their history are ours. Nothing looks inside the brokers, so a client finds out who has a role.
+// A cluster whose brokers are an unmodified program, such as Apache Kafka itself:
+// `[cluster.program]`. The clients and the checkers of their history are ours. Nothing looks inside
+// the brokers, so a client finds out who has a role.
 #pragma once
 
 #include <memory>
@@ -8,7 +9,9 @@
 
 namespace faultline::harness {
 
-inline bool has_program_brokers(const Scenario& scenario) { return spec_of(scenario).cluster.program != ProgramSpec(); }
+inline bool has_program_brokers(const Scenario& scenario) {
+  return spec_of(scenario).cluster.program != ProgramSpec();
+}
 
 /// Reports errors in `[cluster.program]`, and the parts of the scenario that need our own broker.
 void check_program_brokers(const Scenario& scenario, Problems& problems);

@@ -16,7 +16,8 @@ auto unless_failed(const bool& failed, const Operation& operation) -> decltype(o
 
 class SecondDiskFile final : public File {
  public:
-  SecondDiskFile(std::unique_ptr<File> file, const bool& failed) : file_(std::move(file)), failed_(failed) {}
+  SecondDiskFile(std::unique_ptr<File> file, const bool& failed)
+      : file_(std::move(file)), failed_(failed) {}
 
   Result<Slice> read_at(std::uint64_t offset, std::size_t count, Time deadline) override {
     return unless_failed(failed_, [&] { return file_->read_at(offset, count, deadline); });
@@ -41,8 +42,10 @@ class SecondDiskFile final : public File {
 
 }  // namespace
 
-Result<std::unique_ptr<File>> SecondDisk::open(std::string_view path, OpenMode mode, Time deadline) {
-  std::unique_ptr<File> file = TRY(unless_failed(failed_, [&] { return disk_.open(below(path), mode, deadline); }));
+Result<std::unique_ptr<File>> SecondDisk::open(std::string_view path, OpenMode mode,
+                                               Time deadline) {
+  std::unique_ptr<File> file =
+      TRY(unless_failed(failed_, [&] { return disk_.open(below(path), mode, deadline); }));
   return std::unique_ptr<File>(std::make_unique<SecondDiskFile>(std::move(file), failed_));
 }
 

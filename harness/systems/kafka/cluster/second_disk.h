@@ -20,7 +20,8 @@ class SecondDisk final : public Disk {
  public:
   /// `failed` must outlive this object and its files. Requires: `root` exists, unless the disk has
   /// failed.
-  SecondDisk(Disk& disk, std::string root, const bool& failed) : disk_(disk), root_(std::move(root)), failed_(failed) {}
+  SecondDisk(Disk& disk, std::string root, const bool& failed)
+      : disk_(disk), root_(std::move(root)), failed_(failed) {}
 
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override;
   Result<> rename(std::string_view from, std::string_view to, Time deadline) override;
@@ -31,10 +32,14 @@ class SecondDisk final : public Disk {
   Result<> sync_dir(std::string_view path, Time deadline) override;
   Result<DiskSpace> space(Time deadline) override;
   /// The lock of the node's disk covers this directory.
-  Result<std::unique_ptr<DirectoryLock>> lock() override { return std::make_unique<DirectoryLock>(); }
+  Result<std::unique_ptr<DirectoryLock>> lock() override {
+    return std::make_unique<DirectoryLock>();
+  }
 
  private:
-  std::string below(std::string_view path) const { return path.empty() ? root_ : root_ + "/" + std::string(path); }
+  std::string below(std::string_view path) const {
+    return path.empty() ? root_ : root_ + "/" + std::string(path);
+  }
 
   Disk& disk_;
   const std::string root_;

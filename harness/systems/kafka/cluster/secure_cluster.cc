@@ -19,9 +19,12 @@ constexpr sasl::Mechanism scram = sasl::Mechanism::scram_sha_256;
 constexpr const char* issuer_keys_file = "/etc/faultline/issuer.json";
 constexpr const char* issuer_keys =
     R"({"keys":[{"kid":"r","kty":"RSA","e":"AQAB","n":")"
-    "6UgrC32719YxMuu4n3ZqKhq5p34D8_xadbl46ZDA987Iwue461KEgjjezpLAmfIV8ujn1hgAl7AfgUiD_ls1oOjB_S-XYDaXJo85lVrFiTKmFfKHEU"
-    "Y71ujwnzjpwxJky8ohHmXx77ZZboAbNX0hDjJrrCH0Ngm_LW3nikuE3bAHP4BkBOufovZNZZh0uSkez29TL4AaWLT2ozSvHKr5h1VUaa9YfZBcK_TC"
-    "DKInDAL3i9lXJTDfXtc4NVf8cZXR60e8csUVc67hzYnYnxi0JoRHXGfTVOq5XJQ0rMqtgTOPeHW2rYAee4mkIbPjjihBJdM_G2XY9RVfhzR3hyKHjQ"
+    "6UgrC32719YxMuu4n3ZqKhq5p34D8_xadbl46ZDA987Iwue461KEgjjezpLAmfIV8ujn1hgAl7AfgUiD_ls1oOjB_S-"
+    "XYDaXJo85lVrFiTKmFfKHEU"
+    "Y71ujwnzjpwxJky8ohHmXx77ZZboAbNX0hDjJrrCH0Ngm_"
+    "LW3nikuE3bAHP4BkBOufovZNZZh0uSkez29TL4AaWLT2ozSvHKr5h1VUaa9YfZBcK_TC"
+    "DKInDAL3i9lXJTDfXtc4NVf8cZXR60e8csUVc67hzYnYnxi0JoRHXGfTVOq5XJQ0rMqtgTOPeHW2rYAee4mkIbPjjihBJd"
+    "M_G2XY9RVfhzR3hyKHjQ"
     R"("},{"kid":"e","kty":"EC","crv":"P-256","alg":"ES256",)"
     R"("x":"g_FW5FNzLZXj8oir8bB9esHpznEgiZaTr5LRscsfDuU","y":"jaeMOoUeBPZcv5XHAuS2WbR4CUle3vSHnnRCfnkMCB0"},)"
     R"({"kid":"enc","use":"enc","kty":"EC","crv":"P-256",)"
@@ -36,7 +39,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> security
     {"ssl.keystore.location", key_store},
     {"ssl.truststore.location", trust_store},
     {"sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN,OAUTHBEARER"},
-    {"listener.name.sasl_ssl.plain.sasl.jaas.config", R"(PlainLoginModule required user_pat="a \"secret\"" user_sam=plain;)"},
+    {"listener.name.sasl_ssl.plain.sasl.jaas.config",
+     R"(PlainLoginModule required user_pat="a \"secret\"" user_sam=plain;)"},
     {"sasl.oauthbearer.jwks.endpoint.url", "file:/etc/faultline/issuer.json"},
     {"sasl.oauthbearer.expected.issuer", "i"},
     {"sasl.oauthbearer.expected.audience", "k"},
@@ -46,14 +50,16 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> security
 }};
 
 /// No fault sets a clock outside this certificate's validity period.
-tls::CertificateRequest lasting_certificate(const std::string& name, const std::vector<std::string>& hosts = {}) {
+tls::CertificateRequest lasting_certificate(const std::string& name,
+                                            const std::vector<std::string>& hosts = {}) {
   return {name, hosts, WallTime(), WallTime(std::chrono::years(200))};
 }
 
 /// The salted password is the same in every run, so it is computed only once.
 const client::ClientSecurity::SaltedPassword& salted_super_password() {
   static const client::ClientSecurity::SaltedPassword salted{
-      "salt", sasl::iterations_min, salt_password(scram, super_user_password, "salt", sasl::iterations_min)};
+      "salt", sasl::iterations_min,
+      salt_password(scram, super_user_password, "salt", sasl::iterations_min)};
   return salted;
 }
 
@@ -64,20 +70,23 @@ Result<> plan_security(Server& server) {
   server.config.advertised_listeners.insert(0, "SASL_SSL://");
   for (const auto& [key, value] : security_properties) TRY(set_property(server.config, key, value));
   const auto& [salt, iterations, salted] = salted_super_password();
-  server.format->first_users = {controller::record_of({.user = super_user_name,
-                                                       .mechanism = static_cast<std::int8_t>(scram),
-                                                       .iterations = iterations,
-                                                       .salt = Blob(salt.begin(), salt.end()),
-                                                       .salted_password = Blob(salted.begin(), salted.end())})
-                                    .value()};
+  server.format->first_users = {
+      controller::record_of({.user = super_user_name,
+                             .mechanism = static_cast<std::int8_t>(scram),
+                             .iterations = iterations,
+                             .salt = Blob(salt.begin(), salt.end()),
+                             .salted_password = Blob(salted.begin(), salted.end())})
+          .value()};
   return {};
 }
 
 SecureCluster::SecureCluster(sim::World& world)
     : world_(world),
       secrets_(world.root_random().stream("certificates")),
-      authority_(tls::make_authority(secrets_, lasting_certificate("the cluster's authority")).value()),
-      super_user_(credentials(super_user_name, super_user_password, issue(authority_, super_user_name))) {
+      authority_(
+          tls::make_authority(secrets_, lasting_certificate("the cluster's authority")).value()),
+      super_user_(
+          credentials(super_user_name, super_user_password, issue(authority_, super_user_name))) {
   super_user_.salted = salted_super_password();
 }
 
@@ -86,7 +95,8 @@ tls::Identity SecureCluster::issue(const tls::Identity& authority, const std::st
   return tls::issue_certificate(secrets_, authority, lasting_certificate(name, hosts)).value();
 }
 
-client::ClientSecurity SecureCluster::credentials(const std::string& user, const std::string& password,
+client::ClientSecurity SecureCluster::credentials(const std::string& user,
+                                                  const std::string& password,
                                                   const tls::Identity& identity) const {
   return client::security_of({{"security.protocol", "SASL_SSL"},
                               {"sasl.mechanism", std::string(to_string(scram))},
@@ -117,12 +127,14 @@ SimulatedUser& SecureCluster::add_user() {
   SimulatedUser& user = users_.emplace_back();
   user.name = name;
   user.trusted = {"the certificate of " + name, {world_.now(), world_.now()}};
-  // Servers take seconds to read a new trust store. So most users have the cluster's authority, and can begin at once.
+  // Servers take seconds to read a new trust store. So most users have the cluster's authority, and
+  // can begin at once.
   if (users_.size() % 3 != 0) {
     user.identity = issue(authority_, name);
     return user;
   }
-  const tls::Identity authority = tls::make_authority(secrets_, lasting_certificate("the authority of " + name)).value();
+  const tls::Identity authority =
+      tls::make_authority(secrets_, lasting_certificate("the authority of " + name)).value();
   user.authority = authority.certificate;
   user.identity = issue(authority, name);
   write_trust_stores();
@@ -137,7 +149,8 @@ void SecureCluster::distrust(SimulatedUser& user) {
 
 void SecureCluster::write_trust_stores() {
   std::string trusted = authority_.certificate;
-  for (const SimulatedUser& user : users_) trusted += user.trusted.revocation.invoked == no_deadline ? user.authority : "";
+  for (const SimulatedUser& user : users_)
+    trusted += user.trusted.revocation.invoked == no_deadline ? user.authority : "";
   for (const auto& [node, hosts] : hosts_) world_.secret_files(node)[trust_store] = trusted;
 }
 

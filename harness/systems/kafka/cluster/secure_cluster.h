@@ -1,7 +1,9 @@
-// SecureCluster: the operator's keys and users in a run with `cluster.secure`, and the rights that were granted and revoked.
+// SecureCluster: the operator's keys and users in a run with `cluster.secure`, and the rights that
+// were granted and revoked.
 //
-// Such a cluster has mutual TLS on all listeners, SCRAM for clients, and the authorizer. The scenario's ordinary clients log in
-// as a super user. The admin actions `change_access` and `try_access` deal with other users (workloads/access_load.h).
+// Such a cluster has mutual TLS on all listeners, SCRAM for clients, and the authorizer. The
+// scenario's ordinary clients log in as a super user. The admin actions `change_access` and
+// `try_access` deal with other users (workloads/access_load.h).
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,8 @@
 
 namespace faultline::harness {
 
-/// Sets the listeners, the mechanism and the authorizer of a server, and its first user. Errors: invalid_argument.
+/// Sets the listeners, the mechanism and the authorizer of a server, and its first user. Errors:
+/// invalid_argument.
 Result<> plan_security(Server& server);
 
 struct SimulatedUser {
@@ -32,10 +35,13 @@ struct SimulatedUser {
     checkers::Right right;
   };
 
-  std::string name;  // The user's name, which is also the name of the nonexistent topic in the user's ACLs.
-  std::string authority;  // The user's own certificate authority as PEM. If this is empty, the user has the cluster's authority.
-  tls::Identity identity;  // The user's identity, signed by `authority`.
-  checkers::Right trusted;  // Tracks when the brokers' trust stores contain the authority.
+  /// The user's name, which is also the name of the nonexistent topic in the user's ACLs.
+  std::string name;
+  /// The user's own certificate authority as PEM. If this is empty, the user has the cluster's
+  /// authority.
+  std::string authority;
+  tls::Identity identity;          // The user's identity, signed by `authority`.
+  checkers::Right trusted;         // Tracks when the brokers' trust stores contain the authority.
   std::deque<Password> passwords;  // The newest password is last.
   std::deque<Acl> acls;
 };
@@ -59,22 +65,27 @@ class SecureCluster {
   std::deque<SimulatedUser>& users() { return users_; }
 
   /// Returns the super user's credentials for one client process.
-  std::shared_ptr<client::ClientSecurity> super_user() const { return std::make_shared<client::ClientSecurity>(super_user_); }
-  client::ClientSecurity credentials(const std::string& user, const std::string& password, const tls::Identity& identity) const;
+  std::shared_ptr<client::ClientSecurity> super_user() const {
+    return std::make_shared<client::ClientSecurity>(super_user_);
+  }
+  client::ClientSecurity credentials(const std::string& user, const std::string& password,
+                                     const tls::Identity& identity) const;
 
   checkers::ServerKnowledge servers;
   std::uint64_t attempts_passed = 0;
   std::uint64_t attempts_refused = 0;
 
  private:
-  tls::Identity issue(const tls::Identity& authority, const std::string& name, const std::vector<std::string>& hosts = {});
+  tls::Identity issue(const tls::Identity& authority, const std::string& name,
+                      const std::vector<std::string>& hosts = {});
   void write_trust_stores();
 
   sim::World& world_;
   sim::NodeSecrets secrets_;
   const tls::Identity authority_;
   client::ClientSecurity super_user_;
-  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;  // The host names of each server.
+  /// The host names of each server.
+  std::vector<std::pair<sim::NodeId, std::vector<std::string>>> hosts_;
   std::deque<SimulatedUser> users_;
 };
 

@@ -15,35 +15,41 @@ constexpr std::int64_t lag_samples = 400;
 constexpr std::int64_t entries_shown = 64;  // A report shows this many entries of the metadata log.
 
 ReplicaState state_of(const Partition& partition) {
-  ReplicaState state{.role = partition.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
-                     .start = partition.log_start_offset(),
-                     .end = partition.log_end_offset(),
-                     .durable = partition.log().durable_end(),
-                     .watermark = partition.high_watermark()};
-  for (const auto& entry : partition.log().epoch_starts()) state.epochs.push_back({entry.epoch, entry.start_offset});
+  ReplicaState state{
+      .role = partition.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
+      .start = partition.log_start_offset(),
+      .end = partition.log_end_offset(),
+      .durable = partition.log().durable_end(),
+      .watermark = partition.high_watermark()};
+  for (const auto& entry : partition.log().epoch_starts())
+    state.epochs.push_back({entry.epoch, entry.start_offset});
   return state;
 }
 
 // Raft describes a log's end by the last entry, while Kafka uses the offset after the last entry.
 ReplicaState state_of(const raft::Core& core) {
   const std::int64_t end = core.log().last().index.value() + 1;
-  ReplicaState state{.role = core.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
-                     .start = std::max<std::int64_t>(core.log().base().index.value() + 1, end - entries_shown),
-                     .end = end,
-                     .durable = core.durable_index().value() + 1,
-                     .watermark = core.commit_index().value() + 1};
+  ReplicaState state{
+      .role = core.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
+      .start = std::max<std::int64_t>(core.log().base().index.value() + 1, end - entries_shown),
+      .end = end,
+      .durable = core.durable_index().value() + 1,
+      .watermark = core.commit_index().value() + 1};
   for (std::int64_t index = state.start; index < end; ++index) {
     const std::int32_t term = core.log().at(raft::Index(index)).at.term.value();
-    if (state.epochs.empty() || state.epochs.back().epoch != term) state.epochs.push_back({term, index});
+    if (state.epochs.empty() || state.epochs.back().epoch != term)
+      state.epochs.push_back({term, index});
   }
   return state;
 }
 
 bool ends_process(const sim::TraceEvent& traced) {
   const auto is = [&](sim::FaultKind kind) {
-    return traced.kind == sim::TraceKind::fault && traced.number == static_cast<std::uint64_t>(kind);
+    return traced.kind == sim::TraceKind::fault &&
+           traced.number == static_cast<std::uint64_t>(kind);
   };
-  return traced.kind == sim::TraceKind::node_stop || is(sim::FaultKind::crash) || is(sim::FaultKind::kill);
+  return traced.kind == sim::TraceKind::node_stop || is(sim::FaultKind::crash) ||
+         is(sim::FaultKind::kill);
 }
 
 }  // namespace
@@ -51,7 +57,8 @@ bool ends_process(const sim::TraceEvent& traced) {
 ClusterObserver::ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition)
     : run_(run),
       partition_(std::move(partition)),
-      log_{.name = partition_ ? to_string(*partition_) : "the metadata log", .quorum = !partition_} {}
+      log_{.name = partition_ ? to_string(*partition_) : "the metadata log",
+           .quorum = !partition_} {}
 
 void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
   world_ = &world;
@@ -77,7 +84,8 @@ std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_
 }
 
 void ClusterObserver::check_one(sim::NodeId node) {
-  if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples) sample_lag();
+  if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples)
+    sample_lag();
   Broker* broker = broker_on_(node);
   if (broker == nullptr) return;
   const std::string& name = world_->name_of(node);
@@ -104,14 +112,16 @@ void ClusterObserver::check_quorum(const std::string& node, const raft::Core& co
   if (log_.quorum) note_state(node, state_of(core));
   const std::int32_t term = core.term().value();
   if (!core.leads() || std::exchange(led_terms_[node], term) == term) return;
-  marks_.push_back(
-      {now(), node, reports::Mark::Kind::election, fmt::format("controller, term {}", term), log_.quorum ? log_.name : ""});
+  marks_.push_back({now(), node, reports::Mark::Kind::election,
+                    fmt::format("controller, term {}", term), log_.quorum ? log_.name : ""});
   if (log_.quorum) log_.leaders.push_back({now(), node, term, {node}, {}});
 }
 
-void ClusterObserver::note_decision(const std::string& partition, const metadata::PartitionRecord& record) {
-  const reports::Leadership is{now(), record.leader < 0 ? "" : broker_called(record.leader), record.leader_epoch,
-                               names_of(record.replicas), names_of(record.isr)};
+void ClusterObserver::note_decision(const std::string& partition,
+                                    const metadata::PartitionRecord& record) {
+  const reports::Leadership is{now(), record.leader < 0 ? "" : broker_called(record.leader),
+                               record.leader_epoch, names_of(record.replicas),
+                               names_of(record.isr)};
   const reports::Leadership was = std::exchange(decided_[partition], is);
   const bool elected = is.leader != was.leader || is.epoch != was.epoch;
   if (!elected && is.isr == was.isr && is.replicas == was.replicas) return;
@@ -119,12 +129,14 @@ void ClusterObserver::note_decision(const std::string& partition, const metadata
   const std::string isr = fmt::format("ISR [{}]", fmt::join(record.isr, ", "));
   if (is.leader.empty()) {
     if (!was.leader.empty())
-      marks_.push_back({now(), was.leader, reports::Mark::Kind::election, partition + " has no leader", partition});
+      marks_.push_back({now(), was.leader, reports::Mark::Kind::election,
+                        partition + " has no leader", partition});
   } else if (elected) {
     marks_.push_back({now(), is.leader, reports::Mark::Kind::election,
                       fmt::format("leads {}, epoch {}, {}", partition, is.epoch, isr), partition});
   } else {
-    marks_.push_back({now(), is.leader, reports::Mark::Kind::isr, partition + ": " + isr, partition});
+    marks_.push_back(
+        {now(), is.leader, reports::Mark::Kind::isr, partition + ": " + isr, partition});
   }
 }
 
@@ -134,10 +146,13 @@ void ClusterObserver::note_state(const std::string& node, ReplicaState state) {
   state.at = known.at;
   if (state == known) return;
   if (state.end < known.end) {
-    const std::string_view how = known.role == ReplicaState::Role::down ? "is back without" : "truncates";
-    const std::string what =
-        state.end + 1 == known.end ? std::to_string(state.end) : fmt::format("{}–{}", state.end, known.end - 1);
-    marks_.push_back({now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
+    const std::string_view how =
+        known.role == ReplicaState::Role::down ? "is back without" : "truncates";
+    const std::string what = state.end + 1 == known.end
+                                 ? std::to_string(state.end)
+                                 : fmt::format("{}–{}", state.end, known.end - 1);
+    marks_.push_back(
+        {now(), node, reports::Mark::Kind::loss, fmt::format("{} {}", how, what), log_.name});
   }
   state.at = now();
   known = state;
@@ -159,7 +174,8 @@ void ClusterObserver::sample_lag() {
     Broker* broker = broker_on_(node);
     if (broker == nullptr || !broker->config().has_broker_role()) continue;
     for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions())
-      ends_[{to_string(partition->topic_partition()), world_->name_of(node)}] = partition->log_end_offset();
+      ends_[{to_string(partition->topic_partition()), world_->name_of(node)}] =
+          partition->log_end_offset();
   }
   const auto worst = [&](std::vector<std::string> reports::Leadership::* replicas) {
     std::int64_t lag = 0;
@@ -169,7 +185,8 @@ void ClusterObserver::sample_lag() {
     }
     return static_cast<double>(lag);
   };
-  lag_.rows.push_back({now(), {worst(&reports::Leadership::isr), worst(&reports::Leadership::replicas)}});
+  lag_.rows.push_back(
+      {now(), {worst(&reports::Leadership::isr), worst(&reports::Leadership::replicas)}});
 }
 
 }  // namespace faultline::harness

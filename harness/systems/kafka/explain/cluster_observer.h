@@ -48,16 +48,18 @@ class ClusterObserver {
   harness::BrokerOn broker_on_;
   // The last observed state.
   std::int64_t applied_ = -1;
-  std::map<std::string, std::int32_t> led_terms_;  // The term that each node last led.
+  std::map<std::string, std::int32_t> led_terms_;        // The term that each node last led.
   std::map<std::string, reports::ReplicaState> states_;  // The replica state of each node.
   std::map<std::string, reports::Leadership> decided_;  // The decided leadership of each partition.
-  std::map<std::pair<std::string, std::string>, std::int64_t> ends_;  // The log end offset for each (partition, node).
+  /// The log end offset for each (partition, node).
+  std::map<std::pair<std::string, std::string>, std::int64_t> ends_;
   // The recorded data.
   TopicNames topics_;
   reports::LogTimeline log_;
   TransactionObserver transactions_;
   std::vector<reports::Mark> marks_;
-  reports::Plot lag_{"Replication lag", "records behind the leader", {"in-sync replicas", "all replicas"}};
+  reports::Plot lag_{
+      "Replication lag", "records behind the leader", {"in-sync replicas", "all replicas"}};
 };
 
 }  // namespace faultline::harness

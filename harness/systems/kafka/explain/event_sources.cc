@@ -39,11 +39,14 @@ std::string_view disk_impact_of(sim::FaultKind kind) {
 
 class EventSources {
  public:
-  EventSources(Duration duration, EventListener listener) : duration_(duration), listener_(std::move(listener)) {}
+  EventSources(Duration duration, EventListener listener)
+      : duration_(duration), listener_(std::move(listener)) {}
 
   const TopicNames& topics() const { return topics_; }
   void begin(Duration set_up_time) { began_ = Time{} + set_up_time; }
-  void reached(const Probe& probe, const std::string& node) const { tell_probe(node, probe, tell_); }
+  void reached(const Probe& probe, const std::string& node) const {
+    tell_probe(node, probe, tell_);
+  }
 
   void attach(sim::World& world, BrokerOn broker_on) {
     world_ = &world;
@@ -104,9 +107,11 @@ class EventSources {
         continue;
       }
       const bool of_segment = event.detail.find(".log") != std::string::npos;
-      tell_({of_segment ? kind + ".segment" : kind, node, impact + (of_segment ? "the log of " + directory : event.detail),
+      tell_({of_segment ? kind + ".segment" : kind, node,
+             impact + (of_segment ? "the log of " + directory : event.detail),
              about::log_of(directory)});
-      if (of_segment && event.kind == sim::FaultKind::sync_error) partitions_.sync_failed(node, directory);
+      if (of_segment && event.kind == sim::FaultKind::sync_error)
+        partitions_.sync_failed(node, directory);
     }
   }
 
@@ -122,7 +127,8 @@ class EventSources {
   // Volatile.
   sim::World* world_ = nullptr;
   std::optional<Time> began_;
-  bool checking_ = false;  // Whether the final checks have begun. Every run ends with a power loss, followed by elections.
+  // Whether the final checks have begun. Every run ends with a power loss, followed by elections.
+  bool checking_ = false;
   std::size_t faults_seen_ = 0;
   std::int64_t applied_ = -1;  // The number of records that the newest image has applied.
   TopicNames topics_;
@@ -132,9 +138,12 @@ class EventSources {
 
 }  // namespace
 
-reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Scenario& sampled) const {
-  const auto sources = std::make_shared<EventSources>(sampled.duration, options.on_event);  // The listeners share ownership of the event sources.
-  options.on_built = [sources, earlier = options.on_built](sim::World& world, Deployment& deployment) {
+reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options,
+                                                   const Scenario& sampled) const {
+  // The listeners share ownership of the event sources.
+  const auto sources = std::make_shared<EventSources>(sampled.duration, options.on_event);
+  options.on_built = [sources, earlier = options.on_built](sim::World& world,
+                                                           Deployment& deployment) {
     if (earlier) earlier(world, deployment);
     sources->attach(world, KafkaDeployment::of(deployment).broker_on);
   };
@@ -142,7 +151,9 @@ reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options, const Sc
     if (earlier) earlier(set_up_time);
     sources->begin(set_up_time);
   };
-  options.on_probe = [sources](Duration, const Probe& probe, const std::string& node) { sources->reached(probe, node); };
+  options.on_probe = [sources](Duration, const Probe& probe, const std::string& node) {
+    sources->reached(probe, node);
+  };
   return kafka_decoder(sources->topics());
 }
 

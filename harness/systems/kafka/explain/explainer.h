@@ -12,7 +12,8 @@ class KafkaExplainer : public Explainer {
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override;
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override;
-  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario, const RunRecord& record,
+  DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,
+                                     const RunRecord& record,
                                      const reports::Explanation& explanation) const override;
 };
 

@@ -26,35 +26,42 @@ std::vector<std::pair<std::string_view, std::string_view>> printed_fields(std::s
   for (std::size_t at = text.find('='); at != std::string_view::npos; at = text.find('=', at + 1)) {
     const std::size_t key = text.find_last_of(" {", at) + 1;
     const std::size_t value = at + (text.substr(at).starts_with("=\"") ? 2 : 1);
-    fields.emplace_back(text.substr(key, at - key), text.substr(value, text.find_first_of("\",}", value) - value));
+    fields.emplace_back(text.substr(key, at - key),
+                        text.substr(value, text.find_first_of("\",}", value) - value));
   }
   return fields;
 }
 
 Content kafka_content(std::string_view api, std::string text, const TopicNames& topics) {
-  Content content{.kind = std::string(api),
-                  .routine = is_any(api, {"Fetch", "BrokerHeartbeat", "Heartbeat", "ApiVersions", "Metadata"})};
+  Content content{
+      .kind = std::string(api),
+      .routine = is_any(api, {"Fetch", "BrokerHeartbeat", "Heartbeat", "ApiVersions", "Metadata"})};
   std::string_view topic;
   std::vector<std::string> gists;
   for (const auto& [key, value] : printed_fields(text)) {
     if (is_any(key, {"name", "topic", "topic_name"})) topic = value;
     if (key == "topic_id" && topics.contains(value)) topic = topics.find(value)->second;
-    if (is_any(key, {"index", "partition", "partition_index"})) content.subjects.push_back(fmt::format("{}-{}", topic, value));
+    if (is_any(key, {"index", "partition", "partition_index"}))
+      content.subjects.push_back(fmt::format("{}-{}", topic, value));
     if (key == "base_offset") gists.push_back(fmt::format("ok at {}", value));
     if (key == "fetch_offset") gists.push_back(fmt::format("from {}", value));
     if (key == "high_watermark") gists.push_back(fmt::format("HW {}", value));
     if (key == "records" && !is_any(value, {"null", "<0 bytes>"})) content.routine = false;
-    if (key == "error_code" && value != "NONE" && !std::exchange(content.error, true)) content.gist = value;
+    if (key == "error_code" && value != "NONE" && !std::exchange(content.error, true))
+      content.gist = value;
   }
   if (!content.error && gists.size() == 1) content.gist = gists.front();
   content.text = std::move(text);
   return content;
 }
 
-std::string printed_body(const protocol::AnyMessage& kind, const protocol::RequestHeader& header, codec::Reader& reader) {
+std::string printed_body(const protocol::AnyMessage& kind, const protocol::RequestHeader& header,
+                         codec::Reader& reader) {
   const Result<protocol::AnyMessage::Object> message = kind.decode(reader, header.api_version);
-  const std::string text = message ? kind.print(*message, header.api_version) : to_string(message.error());
-  return fmt::format("version {}, correlation id {}\n{}", header.api_version, header.correlation_id, text);
+  const std::string text =
+      message ? kind.print(*message, header.api_version) : to_string(message.error());
+  return fmt::format("version {}, correlation id {}\n{}", header.api_version, header.correlation_id,
+                     text);
 }
 
 class KafkaDecoder {
@@ -66,8 +73,10 @@ class KafkaDecoder {
     if (pending.size() < length_bytes) return std::nullopt;
     const std::size_t length = load_be<std::uint32_t>(pending.data());
     if (pending.size() - length_bytes < length) return std::nullopt;
-    Result<Content> content = decode(Slice::copy_of(pending.subspan(length_bytes, length)), flow.to_server);
-    if (!content) content = Content{.kind = "Unreadable", .text = to_string(content.error()), .error = true};
+    Result<Content> content =
+        decode(Slice::copy_of(pending.subspan(length_bytes, length)), flow.to_server);
+    if (!content)
+      content = Content{.kind = "Unreadable", .text = to_string(content.error()), .error = true};
     return reports::Decoded{length_bytes + length, std::move(*content)};
   }
 
@@ -76,7 +85,9 @@ class KafkaDecoder {
     if (to_server && handshake_left_ == 0 && quorum::is_hello(frame.bytes())) handshake_left_ = 3;
     if (handshake_left_ > 0) {
       --handshake_left_;
-      return Content{.kind = "Handshake", .text = "both ends prove that they have the cluster's key", .routine = true};
+      return Content{.kind = "Handshake",
+                     .text = "both ends prove that they have the cluster's key",
+                     .routine = true};
     }
     if (requests_.empty() && quorum::is_message_frame(frame)) return quorum_content(frame);
     return to_server ? request(frame) : response(frame);
@@ -91,9 +102,12 @@ class KafkaDecoder {
     if (!is_known) header.api_version = 0;
     requests_[header.correlation_id] = header;
     if (!is_known)
-      return Content{.kind = "ApiVersions", .text = "request, in a version that the broker does not know", .routine = true};
-    return kafka_content(to_string(header.api_key),
-                         "request, " + printed_body(protocol::request_of(header.api_key), header, reader), topics_);
+      return Content{.kind = "ApiVersions",
+                     .text = "request, in a version that the broker does not know",
+                     .routine = true};
+    return kafka_content(
+        to_string(header.api_key),
+        "request, " + printed_body(protocol::request_of(header.api_key), header, reader), topics_);
   }
 
   Result<Content> response(const Slice& frame) {
@@ -103,15 +117,18 @@ class KafkaDecoder {
     const protocol::RequestHeader& header = asked.mapped();
     codec::Reader reader(frame);
     TRY(protocol::decode_response_header(reader, header.api_key, header.api_version));
-    Content content = kafka_content(to_string(header.api_key),
-                                    "response, " + printed_body(protocol::response_of(header.api_key), header, reader), topics_);
+    Content content = kafka_content(
+        to_string(header.api_key),
+        "response, " + printed_body(protocol::response_of(header.api_key), header, reader),
+        topics_);
     if (content.gist.empty()) content.gist = "ok";
     return content;
   }
 
   const TopicNames& topics_;
   int handshake_left_ = 0;  // The number of handshake frames still to come.
-  std::map<std::int32_t, protocol::RequestHeader> requests_;  // The requests that have no response yet, keyed by correlation id.
+  // The requests that have no response yet, keyed by correlation id.
+  std::map<std::int32_t, protocol::RequestHeader> requests_;
 };
 
 }  // namespace

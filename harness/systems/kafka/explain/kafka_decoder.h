@@ -1,4 +1,5 @@
-// The decoder for a cluster's connections: Kafka's requests and responses, the quorum's messages, and the handshake of members.
+// The decoder for a cluster's connections: Kafka's requests and responses, the quorum's messages,
+// and the handshake of members.
 //
 // A message is printed using its table of fields (codec/codec.h). Its partitions and its summary
 // are then extracted from that text by field name. So a new API needs no change here.

@@ -61,14 +61,19 @@ class PartitionEvents {
   };
 
   void check_metadata(const metadata::ClusterImage& image);
-  void check_decision(Timeline& timeline, const metadata::PartitionRecord& record, const metadata::ClusterImage& image) const;
-  void check_return(const Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_log(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_leader(Timeline& timeline, const std::string& node, const Copy& before, const Copy& copy) const;
-  void check_appends(Timeline& timeline, const std::string& node, const Partition& partition, std::int64_t from) const;
+  void check_decision(Timeline& timeline, const metadata::PartitionRecord& record,
+                      const metadata::ClusterImage& image) const;
+  void check_return(const Timeline& timeline, const std::string& node, const Copy& before,
+                    const Copy& copy) const;
+  void check_log(Timeline& timeline, const std::string& node, const Copy& before,
+                 const Copy& copy) const;
+  void check_leader(Timeline& timeline, const std::string& node, const Copy& before,
+                    const Copy& copy) const;
+  void check_appends(Timeline& timeline, const std::string& node, const Partition& partition,
+                     std::int64_t from) const;
   void check_follower(Timeline& timeline, std::int32_t broker, const Copy& before, Time now) const;
-  void say(std::string kind, Weight weight, const Timeline& timeline, std::string node, std::string text,
-           RunEvent::Role role = RunEvent::Role::change) const;
+  void say(std::string kind, Weight weight, const Timeline& timeline, std::string node,
+           std::string text, RunEvent::Role role = RunEvent::Role::change) const;
 
   const EventListener& tell_;
   std::map<TopicIdPartition, Timeline> timelines_;

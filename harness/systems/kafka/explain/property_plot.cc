@@ -6,26 +6,33 @@
 
 namespace faultline::harness {
 
-reports::Plot property_plot(const harness::Property& property, std::span<const harness::MeasureSample> samples, Time zero) {
+reports::Plot property_plot(const harness::Property& property,
+                            std::span<const harness::MeasureSample> samples, Time zero) {
   constexpr std::int64_t steps = 300;
   const harness::Bounds bounds(property);
   const bool of_time = harness::measures_time(property.measure);
   const std::string measure(harness::name_of(property.measure));
-  reports::Plot plot{"Property: " + (property.name.empty() ? measure : property.name), of_time ? "ms" : "records", {measure}};
+  reports::Plot plot{"Property: " + (property.name.empty() ? measure : property.name),
+                     of_time ? "ms" : "records",
+                     {measure}};
   if (property.at_most) plot.series.emplace_back("at most");
   if (property.at_least) plot.series.emplace_back("at least");
 
   Duration width = 1ms;
-  for (const harness::MeasureSample& sample : samples) width = std::max(width, (sample.until - zero) / steps);
+  for (const harness::MeasureSample& sample : samples)
+    width = std::max(width, (sample.until - zero) / steps);
   std::map<std::int64_t, std::int64_t> worst;
   for (const harness::MeasureSample& sample : samples) {
     if (sample.value == harness::MeasureSample::endless) continue;
-    std::int64_t& value = worst.try_emplace((sample.until - zero) / width, sample.value).first->second;
+    std::int64_t& value =
+        worst.try_emplace((sample.until - zero) / width, sample.value).first->second;
     if (bounds.excess(sample.value) > bounds.excess(value)) value = sample.value;
   }
   for (const auto& [step, value] : worst) {
     plot.rows.push_back({Time(width * step)});
-    const auto add = [&](std::int64_t one) { plot.rows.back().values.push_back(static_cast<double>(one) / (of_time ? 1e6 : 1)); };
+    const auto add = [&](std::int64_t one) {
+      plot.rows.back().values.push_back(static_cast<double>(one) / (of_time ? 1e6 : 1));
+    };
     add(value);
     if (property.at_most) add(bounds.most);
     if (property.at_least) add(bounds.least);

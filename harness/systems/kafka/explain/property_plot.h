@@ -10,6 +10,7 @@ namespace faultline::harness {
 
 /// Each point is the worst sample in its time interval. Failed sends get no point. `zero` is the
 /// start of the workload.
-reports::Plot property_plot(const harness::Property& property, std::span<const harness::MeasureSample> samples, Time zero);
+reports::Plot property_plot(const harness::Property& property,
+                            std::span<const harness::MeasureSample> samples, Time zero);
 
 }  // namespace faultline::harness

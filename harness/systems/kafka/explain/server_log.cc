@@ -12,13 +12,14 @@ namespace faultline::harness {
 namespace {
 
 // The name prefixes of trace points that say nothing about the cluster.
-constexpr std::array unwanted{std::string_view("client."), std::string_view("consumer."), std::string_view("producer."),
-                              std::string_view("server.")};
+constexpr std::array unwanted{std::string_view("client."), std::string_view("consumer."),
+                              std::string_view("producer."), std::string_view("server.")};
 
 // The effects of a power loss are traced page by page. They are omitted here, because the power
 // loss itself says enough.
-constexpr std::array consequences{sim::FaultKind::torn_page, sim::FaultKind::lost_page, sim::FaultKind::lost_name,
-                                  sim::FaultKind::lost_length, sim::FaultKind::buggify};
+constexpr std::array consequences{sim::FaultKind::torn_page, sim::FaultKind::lost_page,
+                                  sim::FaultKind::lost_name, sim::FaultKind::lost_length,
+                                  sim::FaultKind::buggify};
 
 /// Returns the partition that the event is about. It comes from a "log" or "partition" field that
 /// holds a name such as "orders-0".
@@ -66,7 +67,8 @@ void log_trace_event(const RunState& state, const sim::TraceEvent& traced) {
     }
     default: {
       const std::string_view name = traced.point->name;
-      if (std::any_of(unwanted.begin(), unwanted.end(), [&](std::string_view prefix) { return name.starts_with(prefix); }))
+      if (std::any_of(unwanted.begin(), unwanted.end(),
+                      [&](std::string_view prefix) { return name.starts_with(prefix); }))
         return;
       event.text = std::string(name) + " " + sim::format_fields(traced.fields);
       event.kind = name;

@@ -17,15 +17,18 @@ namespace faultline::harness {
 namespace {
 
 RunEvent of_partition(std::string_view partition, bool is_notable, std::string text) {
-  return {
-      .text = std::move(text), .subjects = about::log_of(partition), .weight = is_notable ? Weight::notable : Weight::routine};
+  return {.text = std::move(text),
+          .subjects = about::log_of(partition),
+          .weight = is_notable ? Weight::notable : Weight::routine};
 }
 
 RunEvent removal_of(const RecordCompacted& record) {
   return {.text = record.newest == record.offset
-                      ? fmt::format("purged the tombstone at offset {} of {}", record.offset, record.directory)
-                      : fmt::format("compacted offset {} of {} away, because offset {} has the same key", record.offset,
-                                    record.directory, record.newest),
+                      ? fmt::format("purged the tombstone at offset {} of {}", record.offset,
+                                    record.directory)
+                      : fmt::format(
+                            "compacted offset {} of {} away, because offset {} has the same key",
+                            record.offset, record.directory, record.newest),
           .subjects = about::log_of(record.directory),
           .role = RunEvent::Role::step,
           .offsets = {record.offset},
@@ -36,37 +39,41 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
   if (const auto record = event_in<RecordCompacted>(traced)) return removal_of(*record);
   if (const auto batch = event_in<BatchRepeated>(traced)) {
     const bool open = batch->last_offset >= batch->watermark;
-    return of_partition(batch->partition, false,
-                        fmt::format("treated a batch as a duplicate of offset {} of {}{}", batch->last_offset, batch->partition,
-                                    open ? ", which was not committed yet" : ""));
+    return of_partition(
+        batch->partition, false,
+        fmt::format("treated a batch as a duplicate of offset {} of {}{}", batch->last_offset,
+                    batch->partition, open ? ", which was not committed yet" : ""));
   }
 
   if (const auto batch = event_in<BatchOutOfOrder>(traced)) {
-    return of_partition(
-        batch->partition, true,
-        fmt::format("refused a batch for {} as out of order (sequence {})", batch->partition, batch->first_sequence));
+    return of_partition(batch->partition, true,
+                        fmt::format("refused a batch for {} as out of order (sequence {})",
+                                    batch->partition, batch->first_sequence));
   }
 
   if (const auto isr = event_in<IsrResponded>(traced)) {
     const bool accepted = isr->response == "NONE";
     return of_partition(
         isr->partition, !accepted || isr->repeated,
-        fmt::format("had asked{} to change the in-sync set of {}, and got the response {}", isr->repeated ? " more than once" : "",
-                    isr->partition, accepted ? "that it was done" : isr->response));
+        fmt::format("had asked{} to change the in-sync set of {}, and got the response {}",
+                    isr->repeated ? " more than once" : "", isr->partition,
+                    accepted ? "that it was done" : isr->response));
   }
 
   if (const auto fetch = event_in<FetchRefused>(traced)) {
     const bool late = fetch->asked_epoch < fetch->epoch;
     return of_partition(
         fetch->partition, late && fetch->error != "NOT_LEADER_OR_FOLLOWER",
-        fmt::format(
-            "got {} for a fetch of {}{}", fetch->error, fetch->partition,
-            late ? fmt::format(" from leader epoch {}, when it followed in epoch {}", fetch->asked_epoch, fetch->epoch) : ""));
+        fmt::format("got {} for a fetch of {}{}", fetch->error, fetch->partition,
+                    late ? fmt::format(" from leader epoch {}, when it followed in epoch {}",
+                                       fetch->asked_epoch, fetch->epoch)
+                         : ""));
   }
 
   if (const auto raised = event_in<LogStartRaised>(traced)) {
-    return of_partition(raised->directory, false,
-                        fmt::format("deleted {} below offset {}", raised->directory, raised->log_start));
+    return of_partition(
+        raised->directory, false,
+        fmt::format("deleted {} below offset {}", raised->directory, raised->log_start));
   }
   return std::nullopt;
 }
@@ -75,7 +82,8 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
 // another event.
 constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"log.fenced", "gave up its log of {log} ({cause}), synced up to offset {durable_end}"},
-    {"log.no_space", "rolled back what it had appended to {log} from offset {kept} on, for lack of space"},
+    {"log.no_space",
+     "rolled back what it had appended to {log} from offset {kept} on, for lack of space"},
     {"disk.full", "began to refuse records, with {free_bytes} bytes free on its disk"},
     {"disk.has_room", "had room for records again"},
     {"disk.exhausted", "waited for space on its disk"},
@@ -87,19 +95,23 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"log.repaired", ""},
     {"repair.done", "repaired its log of {partition} from offset {begin} on"},
     {"repair.failed", "could not repair its log of {partition} at offset {offset}"},
-    {"replicas.log_closed", "closed its log of {partition}, which it could not repair at offset {offset}"},
+    {"replicas.log_closed",
+     "closed its log of {partition}, which it could not repair at offset {offset}"},
     {"replicas.log_repaired", "repaired its log of {partition} with batches of another replica"},
     {"replicas.log_cut", "cut its damaged log of {partition} at offset {offset}"},
     {"replicas.log_dropped", "dropped its damaged log of {partition}"},
-    {"replicas.log_waits", "waited for an operator, since no replica had what its log of {partition} lacks"},
+    {"replicas.log_waits",
+     "waited for an operator, since no replica had what its log of {partition} lacks"},
     {"quorum.damaged", "found its metadata damaged: {detail}"},
     {"partition.not_stored", "could not store what it had fetched of {partition}: {why}"},
     {"quorum.failed", "left the quorum: {error}"},
     {"quorum.refused", "refused a message of the quorum: {why}"},
     {"broker.gave_up", "refused to run on damaged data: {why}"},
     {"broker.disk_failed", "stopped, since its disk had failed"},
-    {"consumer.log_truncated", "had read {partition} up to offset {position}, and found it cut back to {end}"},
-    {"coordinator.loaded", "became the coordinator of {partition}, having read it up to offset {read} of {end}"},
+    {"consumer.log_truncated",
+     "had read {partition} up to offset {position}, and found it cut back to {end}"},
+    {"coordinator.loaded",
+     "became the coordinator of {partition}, having read it up to offset {read} of {end}"},
     {"coordinator.unloaded", "stopped being the coordinator of {partition}"},
     {"group.rebalanced", "began generation {generation} of group {group}"},
     {"group.member_expelled", "expelled {member} from group {group}"},
@@ -119,12 +131,14 @@ std::string filled(std::string text, const sim::TraceEvent& traced) {
     const std::string location = "{" + std::string(field.key) + "}";
     const std::size_t at = text.find(location);
     if (at != std::string::npos)
-      text.replace(at, location.size(), field.text.empty() ? std::to_string(field.number) : std::string(field.text));
+      text.replace(at, location.size(),
+                   field.text.empty() ? std::to_string(field.number) : std::string(field.text));
   }
   return text;
 }
 
-std::string text_field(const sim::TraceEvent& traced, std::initializer_list<std::string_view> keys) {
+std::string text_field(const sim::TraceEvent& traced,
+                       std::initializer_list<std::string_view> keys) {
   const auto found = std::ranges::find_first_of(traced.fields, keys, {}, &TraceField::key);
   return found == traced.fields.end() ? std::string() : std::string(found->text);
 }
@@ -132,18 +146,23 @@ std::string text_field(const sim::TraceEvent& traced, std::initializer_list<std:
 std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   const std::string_view name = traced.point->name;
   const std::string_view component = name.substr(0, name.find('.'));
-  const bool of_coordinator = component == "group" || component == "txn" || component == "coordinator";
-  const auto phrase = std::ranges::find_if(phrases, [&](const auto& one) { return one.first == name; });
+  const bool of_coordinator =
+      component == "group" || component == "txn" || component == "coordinator";
+  const auto phrase =
+      std::ranges::find_if(phrases, [&](const auto& one) { return one.first == name; });
   const bool known = phrase != phrases.end();
-  if (known ? phrase->second.empty() : !of_coordinator && traced.point->level < TraceLevel::warning) return std::nullopt;
+  if (known ? phrase->second.empty() : !of_coordinator && traced.point->level < TraceLevel::warning)
+    return std::nullopt;
   // The first coordinator has no predecessor.
   if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;
 
-  RunEvent event{.weight = traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
+  RunEvent event{.weight =
+                     traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
   event.text = known ? filled(std::string(phrase->second), traced)
                      : fmt::format("reported {} ({})", name, sim::format_fields(traced.fields));
 
-  const std::string subject = of_coordinator ? text_field(traced, {"group", "id"}) : text_field(traced, {"partition", "log"});
+  const std::string subject = of_coordinator ? text_field(traced, {"group", "id"})
+                                             : text_field(traced, {"partition", "log"});
   if (component == "quorum") {
     event.subjects = {about::quorum()};
   } else if (component == "txn") {
@@ -191,7 +210,8 @@ void tell_event(const std::string& node, const sim::TraceEvent& traced, const Ev
   if (!event) event = named_event(traced);
   if (!event) return;
   event->kind = traced.point->name;
-  if (const std::string state = text_field(traced, {"state"}); !state.empty()) event->kind += "." + state;
+  if (const std::string state = text_field(traced, {"state"}); !state.empty())
+    event->kind += "." + state;
   event->node = node;
   tell(*std::move(event));
 }

@@ -11,14 +11,18 @@ namespace {
 constexpr std::string_view abort_marker_written = "marker.abort";
 constexpr std::string_view commit_marker_written = "marker.commit";
 
-std::vector<std::int64_t> offsets_since(const replication::ProducerEntry& entry, std::int64_t from) {
+std::vector<std::int64_t> offsets_since(const replication::ProducerEntry& entry,
+                                        std::int64_t from) {
   std::vector<std::int64_t> offsets;
   const auto add = [&](std::int64_t first, std::int64_t last) {
-    for (std::int64_t offset = std::max({first, from, *entry.transaction_start}); offset <= last; ++offset)
+    for (std::int64_t offset = std::max({first, from, *entry.transaction_start}); offset <= last;
+         ++offset)
       offsets.push_back(offset);
   };
-  for (const replication::RememberedBatch& batch : entry.batches()) add(batch.base_offset, batch.last_offset);
-  if (offsets.empty()) add(from, entry.last_offset);  // A log's producer state does not remember the batches that a coordinator writes.
+  for (const replication::RememberedBatch& batch : entry.batches())
+    add(batch.base_offset, batch.last_offset);
+  // A log's producer state does not remember the batches that a coordinator writes.
+  if (offsets.empty()) add(from, entry.last_offset);
   return offsets;
 }
 
@@ -36,16 +40,19 @@ std::string partition_of_open_transaction(std::span<const RunEvent> events, Time
     if (event.kind == transactional_append) open.push_back(&event);
     if (event.kind != abort_marker_written && event.kind != commit_marker_written) continue;
     std::erase_if(open, [&](const RunEvent* append) {
-      return append->subjects == event.subjects && std::ranges::count(event.offsets, append->offsets.front()) > 0;
+      return append->subjects == event.subjects &&
+             std::ranges::count(event.offsets, append->offsets.front()) > 0;
     });
   }
   return open.empty() ? std::string() : open.front()->subjects.front().name;
 }
 
-std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, const replication::ProducerStates& producers,
+std::vector<RunEvent> TransactionEvents::appended(const std::string& partition,
+                                                  const replication::ProducerStates& producers,
                                                   std::int64_t from) {
   std::vector<RunEvent> events;
-  const auto add = [&](std::string_view kind, const std::vector<std::int64_t>& offsets, std::string text) {
+  const auto add = [&](std::string_view kind, const std::vector<std::int64_t>& offsets,
+                       std::string text) {
     events.push_back({.kind = std::string(kind),
                       .text = std::move(text),
                       .subjects = about::log_of(partition),
@@ -61,7 +68,8 @@ std::vector<RunEvent> TransactionEvents::appended(const std::string& partition, 
     if (!open.empty() && entry.transaction_start.value_or(INT64_MAX) > open.back()) {
       const bool aborted = producers.transactions().aborted_at(id, open.back()) != nullptr;
       add(aborted ? abort_marker_written : commit_marker_written, open,
-          fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit", span_text(open), partition));
+          fmt::format("wrote {} marker for {} of {}", aborted ? "an abort" : "a commit",
+                      span_text(open), partition));
       open.clear();
     }
 

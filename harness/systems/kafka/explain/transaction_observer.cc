@@ -23,13 +23,16 @@ void TransactionObserver::check(const Partition& replica, Time now) {
   if (std::exchange(leader_epoch_, replica.leader_epoch()) != leader_epoch_) {
     timeline_.partition = to_string(replica.topic_partition());
     const auto& epochs = replica.log().epoch_starts();
-    if (!epochs.empty() && epochs.back().epoch == leader_epoch_) common_end = epochs.back().start_offset;
+    if (!epochs.empty() && epochs.back().epoch == leader_epoch_)
+      common_end = epochs.back().start_offset;
   }
   if (common_end < end_) remove_from(common_end, now);
   note_appends(replica.log().tail(), now);
   end_ = replica.log_end_offset();
 
-  reports::LeaderOffsets offsets{.last_stable = replica.last_stable_offset(), .watermark = replica.high_watermark(), .end = end_};
+  reports::LeaderOffsets offsets{.last_stable = replica.last_stable_offset(),
+                                 .watermark = replica.high_watermark(),
+                                 .end = end_};
   if (!timeline_.leader.empty()) {
     offsets.at = timeline_.leader.back().at;
     if (offsets == timeline_.leader.back()) return;
@@ -49,14 +52,15 @@ void TransactionObserver::note_appends(const TailCache& tail, Time now) {
   std::int64_t from = end_;
   while (from < tail.end().value_or(0) && !tail.holds(from)) ++from;
   if (!tail.holds(from)) return;
-  for (const Slice& bytes : tail.read(from, {.upper_bound = INT64_MAX, .max_bytes = SIZE_MAX}).batches) {
+  for (const Slice& bytes :
+       tail.read(from, {.upper_bound = INT64_MAX, .max_bytes = SIZE_MAX}).batches) {
     const protocol::BatchView batch = protocol::BatchView::parse(bytes).value();
     timeline_.batches.push_back({.appended = now,
-                              .first = batch.base_offset(),
-                              .last = batch.last_offset(),
-                              .kind = kind_of_batch(batch),
-                              .producer = batch.producer_id(),
-                              .epoch = batch.producer_epoch()});
+                                 .first = batch.base_offset(),
+                                 .last = batch.last_offset(),
+                                 .kind = kind_of_batch(batch),
+                                 .producer = batch.producer_id(),
+                                 .epoch = batch.producer_epoch()});
   }
 }
 

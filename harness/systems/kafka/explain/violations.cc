@@ -1,4 +1,5 @@
-// The parts of the explainer that make a finding about a cluster into a violation, and say which events may explain it.
+// The parts of the explainer that make a finding about a cluster into a violation, and say which
+// events may explain it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,17 +21,21 @@ using checkers::LogOperation;
 using checkers::OperationKind;
 
 // Describes the part of a member's operation that concerns the finding's partition.
-std::string share_text(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
+std::string share_text(const checkers::LogHistory& history, const LogOperation& operation,
+                       const std::string& partition) {
   const bool assigns = operation.kind == OperationKind::rebalance;
   for (const checkers::LogRecord& record : history.records_of(operation)) {
     if (history.partition_name(record.partition) != partition) continue;
     if (assigns) return partition;
-    return (record.offset == checkers::no_offset ? "no offset" : fmt::format("offset {}", record.offset)) + " for " + partition;
+    return (record.offset == checkers::no_offset ? "no offset"
+                                                 : fmt::format("offset {}", record.offset)) +
+           " for " + partition;
   }
   return (assigns ? "" : "offsets for ") + harness::counted(operation.record_count, "partition");
 }
 
-std::string action_of(const checkers::LogHistory& history, const LogOperation& operation, const std::string& partition) {
+std::string action_of(const checkers::LogHistory& history, const LogOperation& operation,
+                      const std::string& partition) {
   const auto by_outcome = [&](const char* ok, const char* failed, const char* unknown) {
     if (operation.told() == checkers::Outcome::ok) return ok;
     return operation.outcome == checkers::Outcome::fail ? failed : unknown;
@@ -41,13 +46,15 @@ std::string action_of(const checkers::LogHistory& history, const LogOperation& o
   const std::string generation = number < 0 ? "" : fmt::format(" in generation {}", number);
 
   switch (operation.kind) {
-    case OperationKind::send: return "sent " + harness::counted(operation.record_count, "record") + outcome;
+    case OperationKind::send:
+      return "sent " + harness::counted(operation.record_count, "record") + outcome;
     case OperationKind::poll: return "read " + harness::counted(operation.record_count, "record");
     case OperationKind::rebalance: return "was given " + share + generation;
     case OperationKind::commit: return "committed " + share + generation + outcome;
     case OperationKind::offset_fetch: return "was told that its group had committed " + share;
     case OperationKind::txn:
-      return fmt::format("{} the transaction that it had begun at {}", by_outcome("committed", "aborted", "left in doubt"),
+      return fmt::format("{} the transaction that it had begun at {}",
+                         by_outcome("committed", "aborted", "left in doubt"),
                          harness::in_seconds(operation.invoked - Time{}));
     default: return "called " + std::string(to_string(operation.kind));
   }
@@ -58,7 +65,9 @@ void add_last_before(const checkers::LogHistory& history, std::uint32_t index, O
   const std::int32_t process = history.operations[index].process;
   while (index-- > 0) {
     const LogOperation& earlier = history.operations[index];
-    if (earlier.process != process || earlier.kind != kind || earlier.outcome != checkers::Outcome::ok) continue;
+    if (earlier.process != process || earlier.kind != kind ||
+        earlier.outcome != checkers::Outcome::ok)
+      continue;
     told.insert(index);
     return;
   }
@@ -66,13 +75,18 @@ void add_last_before(const checkers::LogHistory& history, std::uint32_t index, O
 
 // Returns the witness's operations as events. For a finding about a group, it adds the last
 // assignment and the last committed offsets that each of the witness's clients received.
-std::vector<RunEvent> witness_events(const checkers::Finding& finding, const checkers::LogHistory& history) {
+std::vector<RunEvent> witness_events(const checkers::Finding& finding,
+                                     const checkers::LogHistory& history) {
   std::set<std::uint32_t> told(finding.witness.begin(), finding.witness.end());
   for (const std::uint32_t index : finding.witness) {
     const LogOperation& operation = history.operations[index];
-    if (std::ranges::count(finding.also_about, about::group(history.groups[history.details_of(operation).group])) == 0) continue;
-    if (operation.kind == OperationKind::commit) add_last_before(history, index, OperationKind::rebalance, told);
-    if (has_values(operation.kind)) add_last_before(history, index, OperationKind::offset_fetch, told);
+    if (std::ranges::count(finding.also_about,
+                           about::group(history.groups[history.details_of(operation).group])) == 0)
+      continue;
+    if (operation.kind == OperationKind::commit)
+      add_last_before(history, index, OperationKind::rebalance, told);
+    if (has_values(operation.kind))
+      add_last_before(history, index, OperationKind::offset_fetch, told);
   }
   std::vector<RunEvent> events;
   for (const std::uint32_t index : told) {
@@ -80,22 +94,27 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding, const che
     if (operation.final_read || operation.completion_index == checkers::no_event) continue;
     events.push_back({.kind = "operation." + std::string(to_string(operation.kind)),
                       .node = history.names.process(operation.process),
-                      .text = fmt::format("{} (op {})", action_of(history, operation, finding.subject.name), index),
+                      .text = fmt::format(
+                          "{} (op {})", action_of(history, operation, finding.subject.name), index),
                       .at = operation.completed});
   }
   return events;
 }
 
 // Returns: whether the witness has a transaction.
-bool add_spans(Violation& violation, const checkers::Finding& finding, const checkers::LogHistory& history) {
+bool add_spans(Violation& violation, const checkers::Finding& finding,
+               const checkers::LogHistory& history) {
   bool has_transaction = false;
   for (const std::uint32_t index : finding.witness) {
     const LogOperation& operation = history.operations[index];
-    if (operation.kind == OperationKind::poll) continue;  // A read changes nothing, however late it happens.
+    // A read changes nothing, however late it happens.
+    if (operation.kind == OperationKind::poll) continue;
     const std::string client = history.names.process(operation.process);
-    violation.spans.push_back({client_subject(client), operation.invoked, reports::end_of(operation)});
+    violation.spans.push_back(
+        {client_subject(client), operation.invoked, reports::end_of(operation)});
     if (operation.kind != OperationKind::txn) continue;
-    violation.spans.push_back({about::transaction(client), operation.invoked, reports::end_of(operation)});
+    violation.spans.push_back(
+        {about::transaction(client), operation.invoked, reports::end_of(operation)});
     has_transaction = true;
   }
   return has_transaction;
@@ -109,32 +128,41 @@ std::optional<Subject> first_like(const std::vector<Subject>& subjects, const Su
 
 bool is_about_removal(std::string_view rule) {
   using namespace checkers::anomaly;
-  return std::ranges::count(std::array{deleted_early, key_lost, tombstone_lost, compacted_early, key_resurrected}, rule) > 0;
+  return std::ranges::count(
+             std::array{deleted_early, key_lost, tombstone_lost, compacted_early, key_resurrected},
+             rule) > 0;
 }
 
 }  // namespace
 
-Violation KafkaExplainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
+Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
+                                       const RunResult& result) const {
   using namespace checkers::anomaly;
   std::vector<Time> times;
-  if (finding.anomaly != write_stall) {  // The sentence of a write stall already has its start and end times.
-    for (const std::uint32_t index : finding.witness) times.push_back(reports::end_of(result.history.operations[index]));
+  // The sentence of a write stall already has its start and end times.
+  if (finding.anomaly != write_stall) {
+    for (const std::uint32_t index : finding.witness)
+      times.push_back(reports::end_of(result.history.operations[index]));
   }
   const Time end(result.simulated - result.set_up_time);
   Violation violation = plain_violation(finding, result.history.names, std::move(times), end);
-  if (finding.anomaly == unseen) violation.at = end;  // A missing record is detected only at the end of the run.
+  // A missing record is detected only at the end of the run.
+  if (finding.anomaly == unseen) violation.at = end;
   if (finding.anomaly == write_stall)
-    violation.text = finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
+    violation.text =
+        finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
-  const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 || finding.anomaly == lost_acks_0;
+  const bool plain_loss = finding.anomaly == lost_write || finding.anomaly == lost_acks_1 ||
+                          finding.anomaly == lost_acks_0;
   if (plain_loss && result.log.impact.any()) violation.text = impact_text(result.log.impact);
-  if (const std::int64_t offset = reports::record_of(finding, result.history); offset != checkers::no_offset)
+  if (const std::int64_t offset = reports::record_of(finding, result.history);
+      offset != checkers::no_offset)
     violation.offset = offset;
   return violation;
 }
 
-void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
-                                 std::span<const RunEvent> events) const {
+void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& finding,
+                                 const RunResult& result, std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());
@@ -142,12 +170,15 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
     return event.kind == transactional_append && event.is_about(*partition);
   };
   const bool of_safety = rule.severity == checkers::Severity::safety;
-  const bool of_quorum = finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
+  const bool of_quorum =
+      finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
   const bool of_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
-  const bool of_coordinator = group || of_all_groups || finding.anomaly == checkers::anomaly::transaction_overdue ||
+  const bool of_coordinator = group || of_all_groups ||
+                              finding.anomaly == checkers::anomaly::transaction_overdue ||
                               (partition && std::ranges::any_of(events, in_transaction));
   const bool has_transaction = add_spans(violation, finding, result.history);
-  if (of_coordinator || is_about_removal(finding.anomaly)) violation.witness = witness_events(finding, result.history);
+  if (of_coordinator || is_about_removal(finding.anomaly))
+    violation.witness = witness_events(finding, result.history);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});

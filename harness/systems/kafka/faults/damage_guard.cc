@@ -5,14 +5,15 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
-#include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/cluster/second_disk.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
 
-std::shared_ptr<Partition> running_replica(const BrokerHost& host, const metadata::PartitionRecord& record) {
+std::shared_ptr<Partition> running_replica(const BrokerHost& host,
+                                           const metadata::PartitionRecord& record) {
   Broker* const broker = host.broker();
   if (broker == nullptr || !broker->config().has_broker_role()) return nullptr;
   const auto found = broker->replicas().partition(record.topic_id, record.partition);
@@ -53,7 +54,8 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
 
 bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
   Broker* const broker = host.broker();
-  if (broker == nullptr || !broker->config().has_broker_role() || !is_cluster(state_.scenario)) return false;
+  if (broker == nullptr || !broker->config().has_broker_role() || !is_cluster(state_.scenario))
+    return false;
   LogDirectories& directories = broker->log_directories();
   std::vector<TopicPartition> lost;
   for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
@@ -74,8 +76,10 @@ bool DamageGuard::keeps_twin(const BrokerHost& host, std::string_view pair, bool
 // A new disk has no persistent Raft state until its first startup has finished, and a failed write
 // may tear that state.
 bool DamageGuard::has_promises(const BrokerHost& host) const {
-  const bool may_be_new = host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
-  return !may_be_new && std::ranges::count(state_.scenario.faults, FaultKind::write_error, &FaultSpec::kind) == 0;
+  const bool may_be_new =
+      host.broker() == nullptr && state_.world.faults().count_of(sim::FaultKind::wipe) > 0;
+  return !may_be_new &&
+         std::ranges::count(state_.scenario.faults, FaultKind::write_error, &FaultSpec::kind) == 0;
 }
 
 // A voter that lacks entries may be needed for a bare majority, and a changing voter set may shrink
@@ -88,25 +92,30 @@ bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const auto is_other_victim = [&](const std::string& voter) {
     return voter != host.name() && state_.damage.affected_quorum(server_id(voter));
   };
-  return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all && std::ranges::none_of(voters, is_other_victim);
+  return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all &&
+         std::ranges::none_of(voters, is_other_victim);
 }
 
 /// Returns whether, throughout the run, each record of the topic is on two disks when it is
 /// committed.
 bool DamageGuard::commits_on_two(const std::string& topic) const {
   const Scenario& scenario = state_.scenario;
-  const bool minimum_changes =
-      any_admin_does(scenario, AdminAction::alter_config) && spec_of(scenario).liveness.core == CoreKind::all;
-  return state_.min_insync_replicas(topic) >= 2 && (!minimum_changes || metadata::is_internal_topic(topic));
+  const bool minimum_changes = any_admin_does(scenario, AdminAction::alter_config) &&
+                               spec_of(scenario).liveness.core == CoreKind::all;
+  return state_.min_insync_replicas(topic) >= 2 &&
+         (!minimum_changes || metadata::is_internal_topic(topic));
 }
 
 bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& partition) const {
   const auto victims = state_.damage.logs.find(partition);
-  if (victims != state_.damage.logs.end() && !victims->second.contains(host.node_id())) return false;
-  if (!state_.syncs(partition.topic) || state_.allows_unclean_election(partition.topic)) return false;
+  if (victims != state_.damage.logs.end() && !victims->second.contains(host.node_id()))
+    return false;
+  if (!state_.syncs(partition.topic) || state_.allows_unclean_election(partition.topic))
+    return false;
   const metadata::ClusterImage* image = newest_image(running_servers(hosts_));
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
-  const metadata::PartitionRecord* record = topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
+  const metadata::PartitionRecord* record =
+      topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
   if (record == nullptr || record->replicas.size() - record->adding.size() < 2) return false;
   const bool on_two = commits_on_two(partition.topic);
   if (on_two && state_.world.faults().count_of(sim::FaultKind::wipe) == 0) return true;
@@ -117,7 +126,8 @@ bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& p
   if (own == nullptr || own->leader_epoch() != record->leader_epoch) return false;
   if (own->config().compacts() && !on_two) return false;
   return std::ranges::any_of(hosts_, [&](const auto& other) {
-    const std::shared_ptr<Partition> copy = other.get() == &host ? nullptr : running_replica(*other, *record);
+    const std::shared_ptr<Partition> copy =
+        other.get() == &host ? nullptr : running_replica(*other, *record);
     return copy != nullptr && replication::contains(record->isr, other->node_id()) &&
            copy->leader_epoch() == record->leader_epoch &&
            copy->log().epochs().last_written(0, copy->log_end_offset()) ==

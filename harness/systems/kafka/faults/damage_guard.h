@@ -1,10 +1,12 @@
 // DamageGuard is consulted before a disk damages a file, and maintains the DamageLedger.
 //
-// With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without an operator
-// (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
+// With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without
+// an operator (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
 //
-//   a partition's files   on one replica, the same for the whole run, while another replica has all that it can come to commit
-//   the quorum's files    on observers and on one of at least three voters; never the promises together with another file
+//   a partition's files   on one replica, the same for the whole run, while another replica has all
+//                         that it can come to commit
+//   the quorum's files    on observers and on one of at least three voters; never the promises
+//                         together with another file
 //   a node's identity     in one of its two copies
 #pragma once
 
@@ -25,7 +27,8 @@ class DamageGuard {
 
   /// Returns whether the file may be damaged now. If so, records the damage in the ledger.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
-  /// Whether other brokers have all that is in the second data directory. If so, its logs count as damaged from now on.
+  /// Whether other brokers have all that is in the second data directory. If so, its logs count as
+  /// damaged from now on.
   bool allows_directory_loss(const BrokerHost& host);
 
  private:

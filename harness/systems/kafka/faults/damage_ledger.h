@@ -11,9 +11,11 @@
 namespace faultline::harness {
 
 struct DamageLedger {
-  std::map<TopicPartition, std::set<std::int32_t>> logs;  // The ids of the nodes with a damaged log, for each partition.
+  /// The ids of the nodes with a damaged log, for each partition.
+  std::map<TopicPartition, std::set<std::int32_t>> logs;
   std::set<std::int32_t> quorum;  // The nodes whose quorum files are damaged.
-  std::set<std::int32_t> extents;  // The nodes whose DurableExtents may claim more than their logs contain.
+  /// The nodes whose DurableExtents may claim more than their logs contain.
+  std::set<std::int32_t> extents;
 
   bool affected_log(const TopicPartition& partition, std::int32_t node) const {
     const auto found = logs.find(partition);

@@ -8,20 +8,25 @@ namespace {
 
 class Copies {
  public:
-  Copies(const metadata::ClusterImage& image, std::span<const RunningServer> servers, const DamageLedger& damage)
+  Copies(const metadata::ClusterImage& image, std::span<const RunningServer> servers,
+         const DamageLedger& damage)
       : image_(image), servers_(servers), damage_(damage) {}
 
   bool can_spare(const RunningServer& server) const {
     if (!is_let_in(server) || votes(server)) return false;
-    if (!server.broker->replicas().offline().empty()) return false;  // The contents of offline logs are unknown.
+    // The contents of offline logs are unknown.
+    if (!server.broker->replicas().offline().empty()) return false;
     return std::ranges::all_of(server.broker->replicas().partitions(),
-                               [&](const std::shared_ptr<Partition>& partition) { return is_elsewhere(server, *partition); });
+                               [&](const std::shared_ptr<Partition>& partition) {
+                                 return is_elsewhere(server, *partition);
+                               });
   }
 
  private:
   bool is_let_in(const RunningServer& server) const {
     const metadata::BrokerRecord* known = image_.broker(server.broker->node_id());
-    return known != nullptr && known->active() && known->broker_epoch == server.broker->lifecycle().epoch();
+    return known != nullptr && known->active() &&
+           known->broker_epoch == server.broker->lifecycle().epoch();
   }
 
   // Returns whether the server is a voter, will be a voter if the newest entry is committed, or
@@ -37,33 +42,40 @@ class Copies {
   bool is_elsewhere(const RunningServer& server, const Partition& partition) const {
     // A log that was emptied by deletion still holds the partition's next offset.
     if (partition.log_end_offset() == 0) return true;
-    const metadata::PartitionRecord* record = image_.partition(partition.topic_id(), partition.id().partition);
+    const metadata::PartitionRecord* record =
+        image_.partition(partition.topic_id(), partition.id().partition);
     if (record == nullptr) return true;  // The partition was deleted.
-    if (partition.leader_epoch() > record->leader_epoch) return false;  // A higher epoch means that a server that is down has newer metadata.
+    // A higher epoch means that a server that is down has newer metadata.
+    if (partition.leader_epoch() > record->leader_epoch) return false;
     return std::ranges::any_of(servers_, [&](const RunningServer& other) {
       if (damage_.affected_log(partition.topic_partition(), other.broker->node_id())) return false;
-      return other.broker != server.broker && is_let_in(other) && has_all(other, *record) && leader_counts(other, *record);
+      return other.broker != server.broker && is_let_in(other) && has_all(other, *record) &&
+             leader_counts(other, *record);
     });
   }
 
-  static std::shared_ptr<Partition> replica_on(const RunningServer& server, const metadata::PartitionRecord& record) {
+  static std::shared_ptr<Partition> replica_on(const RunningServer& server,
+                                               const metadata::PartitionRecord& record) {
     const auto found = server.broker->replicas().partition(record.topic_id, record.partition);
     return found ? *found : nullptr;
   }
 
   static bool has_all(const RunningServer& server, const metadata::PartitionRecord& record) {
     const std::shared_ptr<Partition> replica = replica_on(server, record);
-    return replica != nullptr && !replica->log().fenced() && replication::contains(record.isr, server.broker->node_id());
+    return replica != nullptr && !replica->log().fenced() &&
+           replication::contains(record.isr, server.broker->node_id());
   }
 
-  // The leader may have learned an in-sync set from the controller that no server's metadata have yet.
+  // The leader may have learned an in-sync set from the controller that no server's metadata have
+  // yet.
   bool leader_counts(const RunningServer& member, const metadata::PartitionRecord& record) const {
-    const auto leader =
-        std::ranges::find_if(servers_, [&](const RunningServer& one) { return one.broker->node_id() == record.leader; });
+    const auto leader = std::ranges::find_if(
+        servers_, [&](const RunningServer& one) { return one.broker->node_id() == record.leader; });
     if (leader == servers_.end()) return true;
     const std::shared_ptr<Partition> replica = replica_on(*leader, record);
     if (replica == nullptr || !replica->leads()) return false;
-    return replication::contains(replica->leading()->isr().committed().isr, member.broker->node_id());
+    return replication::contains(replica->leading()->isr().committed().isr,
+                                 member.broker->node_id());
   }
 
   const metadata::ClusterImage& image_;
@@ -73,12 +85,14 @@ class Copies {
 
 }  // namespace
 
-std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image, std::span<const RunningServer> servers,
+std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image,
+                                              std::span<const RunningServer> servers,
                                               const DamageLedger& damage) {
   const Copies copies(image, servers, damage);
   std::vector<std::int32_t> ids;
   for (const RunningServer& server : servers) {
-    if (server.broker->config().has_broker_role() && copies.can_spare(server)) ids.push_back(server.broker->node_id());
+    if (server.broker->config().has_broker_role() && copies.can_spare(server))
+      ids.push_back(server.broker->node_id());
   }
   return ids;
 }

@@ -17,7 +17,8 @@
 namespace faultline::harness {
 
 /// Returns the node ids in order.
-std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image, std::span<const RunningServer> servers,
+std::vector<std::int32_t> replaceable_brokers(const metadata::ClusterImage& image,
+                                              std::span<const RunningServer> servers,
                                               const DamageLedger& damage);
 
 }  // namespace faultline::harness

@@ -14,12 +14,16 @@ std::vector<std::string_view> KafkaSystem::request_names(const Scenario& scenari
   return names;
 }
 
-// A request begins with its length (4 bytes), its API (2) and its version (2). Other bytes rarely look like that.
+// A request begins with its length (4 bytes), its API (2) and its version (2). Other bytes rarely
+// look like that.
 std::string_view KafkaSystem::request_in(Bytes head) const {
   if (head.size() < 8 || head.front() != 0) return {};
-  const protocol::ApiInfo* api = protocol::find_api(static_cast<protocol::ApiKey>(load_be<std::int16_t>(head.data() + 4)));
+  const protocol::ApiInfo* api =
+      protocol::find_api(static_cast<protocol::ApiKey>(load_be<std::int16_t>(head.data() + 4)));
   const auto version = load_be<std::int16_t>(head.data() + 6);
-  return api != nullptr && version >= api->min_version && version <= api->max_version ? api->name : std::string_view();
+  return api != nullptr && version >= api->min_version && version <= api->max_version
+             ? api->name
+             : std::string_view();
 }
 
 }  // namespace faultline::harness

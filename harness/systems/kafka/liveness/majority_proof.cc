@@ -21,9 +21,11 @@ std::vector<RunningServer> running_servers(const Hosts& hosts) {
   return servers;
 }
 
-CoreProof::CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number) : state_(state), hosts_(hosts) {
-  reader_ = state_.run.add_node(
-      "core-reader", [this, number](Env& env) { run_final_reads(env, state_, "core-reader", number, demanded_, reads_); });
+CoreProof::CoreProof(RunState& state, const Hosts& hosts, std::uint32_t number)
+    : state_(state), hosts_(hosts) {
+  reader_ = state_.run.add_node("core-reader", [this, number](Env& env) {
+    run_final_reads(env, state_, "core-reader", number, demanded_, reads_);
+  });
   admin_ = state_.run.add_node("core-admin", [this](Env& env) {
     const std::size_t replicas = std::min(core_.brokers(), proof_replicas);
     run_metadata_changes(env, state_, static_cast<std::int16_t>(replicas), metadata_changed_);
@@ -48,7 +50,8 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
     missing = std::move(what);
     return missing.empty();
   };
-  if (!state_.run.wait_until([&] { return nothing_missing(not_settled()); }, deadline)) return missing;
+  if (!state_.run.wait_until([&] { return nothing_missing(not_settled()); }, deadline))
+    return missing;
 
   demanded_ = demanded(state_, core_, *newest_image(core_servers()));
   excused_ = excuses(state_, core_, *newest_image(core_servers()));
@@ -59,12 +62,14 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
     return {"no-metadata-change", "no topic could be created and deleted"};
   if (!state_.run.wait_until([this] { return reads_.done; }, deadline)) {
     return {"final-reads",
-            fmt::format("of {} partitions that had to make progress, {} had accepted a write and {} were read; the last error was: {}",
+            fmt::format("of {} partitions that had to make progress, {} had accepted a write and "
+                        "{} were read; the last error was: {}",
                         demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
   }
 
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };
-  state_.run.wait_until([&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
+  state_.run.wait_until(
+      [&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
   return missing;
 }
 
@@ -74,8 +79,10 @@ LivenessFailure CoreProof::not_settled() const {
     // A broker whose disk has failed is about to exit. The state of its logs is known only after it
     // has restarted.
     Broker* const broker = host->broker();
-    const bool is_ending = broker != nullptr && broker->config().has_broker_role() && broker->replicas().disk_failure();
-    if (!host->serves() || is_ending || host->lacks_directory()) return {"server-down", host->name() + " did not start"};
+    const bool is_ending = broker != nullptr && broker->config().has_broker_role() &&
+                           broker->replicas().disk_failure();
+    if (!host->serves() || is_ending || host->lacks_directory())
+      return {"server-down", host->name() + " did not start"};
   }
   const metadata::ClusterImage* image = newest_image(core_servers());
   if (image == nullptr) return {"no-metadata", "no running server knows the cluster's metadata"};
@@ -92,9 +99,11 @@ std::vector<RunningServer> CoreProof::core_servers() const {
 void CoreProof::freeze(BrokerHost& host) {
   sim::World& world = state_.world;
   const sim::NodeId node = host.node();
-  const Freeze way = world.is_running(node) ? sample_freeze(state_.seed, host.name()) : Freeze::killed;
+  const Freeze way =
+      world.is_running(node) ? sample_freeze(state_.seed, host.name()) : Freeze::killed;
   if (way == Freeze::paused) return world.pause(node);
-  if (way == Freeze::cut_off || way == Freeze::unplugged) cuts_.push_back(world.partition({node}, all_but(node)));
+  if (way == Freeze::cut_off || way == Freeze::unplugged)
+    cuts_.push_back(world.partition({node}, all_but(node)));
   if (way == Freeze::cut_off) return;
   host.hold();
   if (way == Freeze::unplugged) world.crash(node);
@@ -121,7 +130,8 @@ void CoreProof::thaw() {
 
 void CoreProof::add_to(RunResult& result) const {
   result.metrics.push_back({"servers_frozen", "servers frozen", core_.rest.size()});
-  result.metrics.push_back({"partitions_demanded", "partitions that had to make progress without them", demanded_.size()});
+  result.metrics.push_back({"partitions_demanded",
+                            "partitions that had to make progress without them", demanded_.size()});
   result.exemptions = excused_;
 }
 

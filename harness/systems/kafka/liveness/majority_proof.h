@@ -10,9 +10,9 @@
 
 #include "harness/run/run.h"
 #include "harness/systems/kafka/cluster/broker_host.h"
-#include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/liveness/liveness_failure.h"
 #include "harness/systems/kafka/liveness/surviving_majority.h"
+#include "harness/systems/kafka/monitors/cluster_monitor.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {

@@ -19,8 +19,8 @@
 
 #include "broker/client/record.h"
 #include "broker/metadata/image.h"
-#include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/liveness/liveness_failure.h"
+#include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
 
@@ -36,10 +36,10 @@ struct Core {
 
 /// How a server is frozen. The kind is sampled for each server from a separate random stream.
 enum class Freeze : std::uint8_t {
-  killed,  // The machine is up and refuses connections.
+  killed,     // The machine is up and refuses connections.
   unplugged,  // The machine has lost power and sends no packets.
-  paused,  // Connections stay open, but the process does not respond.
-  cut_off,  // The process keeps running in isolation.
+  paused,     // Connections stay open, but the process does not respond.
+  cut_off,    // The process keeps running in isolation.
 };
 
 /// Samples several cores with just a majority of brokers and of voters, and returns the core for
@@ -50,9 +50,11 @@ Freeze sample_freeze(std::uint64_t seed, const std::string& server);
 
 /// Returns the scenario's partitions on which the core must make progress, according to the
 /// metadata.
-std::vector<TopicPartition> demanded(const RunState& state, const Core& core, const metadata::ClusterImage& image);
+std::vector<TopicPartition> demanded(const RunState& state, const Core& core,
+                                     const metadata::ClusterImage& image);
 /// Returns why each other partition is exempt: "orders-0: ...".
-std::vector<Exemption> excuses(const RunState& state, const Core& core, const metadata::ClusterImage& image);
+std::vector<Exemption> excuses(const RunState& state, const Core& core,
+                               const metadata::ClusterImage& image);
 
 /// Returns why the metadata do not match the core yet: a core broker is fenced, or a frozen broker
 /// is not. The result is empty once they match. From then on only the core changes the metadata,

@@ -35,7 +35,8 @@ State state_of_members(const std::set<State>& members) {
 }
 
 std::string live_partition(const Snapshot::Partition& partition) {
-  std::string text = partition.leader < 0 ? "no leader" : fmt::format("broker-{} leads", partition.leader);
+  std::string text =
+      partition.leader < 0 ? "no leader" : fmt::format("broker-{} leads", partition.leader);
   text += fmt::format(" in epoch {}", partition.leader_epoch);
   for (const Snapshot::Replica& replica : partition.replicas) {
     if (replica.broker == partition.leader) continue;
@@ -51,14 +52,17 @@ std::string live_partition(const Snapshot::Partition& partition) {
 }  // namespace
 
 State state_of(const Snapshot::Partition& partition) {
-  const auto leader = std::ranges::find(partition.replicas, partition.leader, &Snapshot::Replica::broker);
+  const auto leader =
+      std::ranges::find(partition.replicas, partition.leader, &Snapshot::Replica::broker);
   const bool is_led = leader != partition.replicas.end() && leader->role != Snapshot::Role::down;
   std::set<State> members;
   for (const Snapshot::Replica& replica : partition.replicas) {
-    const Snapshot::Replica& measure = is_led && replica.role != Snapshot::Role::down ? *leader : replica;
-    members.insert(hash_of({static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes,
-                            replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch,
-                            compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
+    const Snapshot::Replica& measure =
+        is_led && replica.role != Snapshot::Role::down ? *leader : replica;
+    members.insert(hash_of(
+        {static_cast<int>(replica.standing), static_cast<int>(replica.role), replica.proposes,
+         replica.broker == partition.leader, replica.leader_epoch == partition.leader_epoch,
+         compared(replica.last_epoch, measure.last_epoch), replica.log_end > measure.log_end}));
   }
   return state_of_members(members);
 }
@@ -69,25 +73,29 @@ State quorum_state_of(const Snapshot& snapshot) {
   std::set<State> members;
   for (const Snapshot::Server& server : snapshot.servers) {
     if (!server.votes && !server.leads) continue;
-    members.insert(
-        hash_of({server.votes, server.leads, server.term == term, compared(server.last_term, term - 1), server.uncommitted > 0}));
+    members.insert(hash_of({server.votes, server.leads, server.term == term,
+                            compared(server.last_term, term - 1), server.uncommitted > 0}));
   }
   return state_of_members(members);
 }
 
 std::vector<State> states_of(const Snapshot& snapshot) {
   std::vector<State> states{quorum_state_of(snapshot)};
-  for (const Snapshot::Partition& partition : snapshot.partitions) states.push_back(state_of(partition));
+  for (const Snapshot::Partition& partition : snapshot.partitions)
+    states.push_back(state_of(partition));
   return states;
 }
 
 std::vector<reports::Row> status_of(const Snapshot& snapshot) {
   std::string leaders;
   for (const Snapshot::Server& server : snapshot.servers) {
-    if (server.leads) leaders += fmt::format("{}{} leads in term {}", leaders.empty() ? "" : "; ", server.name, server.term);
+    if (server.leads)
+      leaders += fmt::format("{}{} leads in term {}", leaders.empty() ? "" : "; ", server.name,
+                             server.term);
   }
   std::vector<reports::Row> rows{{"quorum", leaders.empty() ? "no leader" : leaders}};
-  for (const Snapshot::Partition& partition : snapshot.partitions) rows.push_back({partition.name, live_partition(partition)});
+  for (const Snapshot::Partition& partition : snapshot.partitions)
+    rows.push_back({partition.name, live_partition(partition)});
   return rows;
 }
 

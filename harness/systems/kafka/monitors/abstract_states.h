@@ -1,7 +1,7 @@
 // Converts a snapshot of a cluster to the forms that a hunt and `run --live` use.
 //
-// A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader, which voter is in an older
-// term. Otherwise every run would be new to the hunt.
+// A state leaves out names and numbers, and keeps relations: which replica is ahead of its leader,
+// which voter is in an older term. Otherwise every run would be new to the hunt.
 #pragma once
 
 #include <cstdint>

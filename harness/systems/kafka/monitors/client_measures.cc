@@ -19,16 +19,21 @@ struct Journey {
 // The result is keyed by record value. A send with acks=0 or acks=1 is indefinite in the history,
 // and has no error if it succeeded. Transactions count only when they commit, because many are
 // aborted on purpose.
-std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history, const MeasuredSpan& span) {
+std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history,
+                                            const MeasuredSpan& span) {
   std::map<std::int64_t, Journey> journeys;
   for (const checkers::LogOperation& operation : history.operations) {
     const bool ok = operation.outcome == checkers::Outcome::ok;
-    if (operation.completion_index == checkers::no_event || (operation.kind == checkers::OperationKind::txn && !ok)) continue;
-    const bool acknowledged = ok || (operation.outcome == checkers::Outcome::indefinite && operation.error == 0);
+    if (operation.completion_index == checkers::no_event ||
+        (operation.kind == checkers::OperationKind::txn && !ok))
+      continue;
+    const bool acknowledged =
+        ok || (operation.outcome == checkers::Outcome::indefinite && operation.error == 0);
     for (auto [i, end] = history.sent_range(operation); i < end; ++i) {
       const TopicPartition& partition = history.topic_partitions.at(history.records[i].partition);
       if (span.covers(partition.topic))
-        journeys.insert({history.records[i].value, {partition, operation.invoked, operation.completed, acknowledged}});
+        journeys.insert({history.records[i].value,
+                         {partition, operation.invoked, operation.completed, acknowledged}});
     }
   }
 
@@ -36,7 +41,8 @@ std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history,
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
     for (auto [i, end] = history.polled_range(operation); i < end; ++i) {
       const auto journey = journeys.find(history.records[i].value);
-      if (journey != journeys.end()) journey->second.read = std::min(journey->second.read, operation.completed);
+      if (journey != journeys.end())
+        journey->second.read = std::min(journey->second.read, operation.completed);
     }
   }
   return journeys;
@@ -44,15 +50,17 @@ std::map<std::int64_t, Journey> journeys_in(const checkers::LogHistory& history,
 
 using Journeys = std::map<std::int64_t, Journey>;
 
-std::vector<MeasureSample> latency_samples(const Journeys& journeys, const MeasuredSpan& span, bool to_consumer) {
+std::vector<MeasureSample> latency_samples(const Journeys& journeys, const MeasuredSpan& span,
+                                           bool to_consumer) {
   std::vector<MeasureSample> samples;
   for (const auto& [value, journey] : journeys) {
     if (journey.sent < span.from || journey.sent >= span.until) continue;
     if (to_consumer && !journey.acknowledged) continue;
     const Time read = journey.read == no_deadline ? span.workload_end : journey.read;
     const Time end = to_consumer ? read : journey.responded;
-    samples.push_back(
-        {journey.sent, end, journey.acknowledged ? (end - journey.sent).count() : MeasureSample::endless, journey.partition});
+    samples.push_back({journey.sent, end,
+                       journey.acknowledged ? (end - journey.sent).count() : MeasureSample::endless,
+                       journey.partition});
   }
   return samples;
 }
@@ -62,7 +70,8 @@ std::vector<MeasureSample> throughput_samples(const Journeys& journeys, const Me
   for (Time at = span.from; at + 1s <= span.until; at += 1s) seconds.push_back({at, at + 1s});
   for (const auto& [value, journey] : journeys) {
     const auto second = static_cast<std::size_t>((journey.responded - span.from) / 1s);
-    if (journey.acknowledged && journey.responded >= span.from && second < seconds.size()) ++seconds[second].value;
+    if (journey.acknowledged && journey.responded >= span.from && second < seconds.size())
+      ++seconds[second].value;
   }
   return seconds;
 }
@@ -88,12 +97,16 @@ std::vector<MeasureSample> lag_samples(const Journeys& journeys, const MeasuredS
 
 }  // namespace
 
-bool MeasuredSpan::covers(const std::string& topic) const { return topics.empty() || std::ranges::count(topics, topic) > 0; }
+bool MeasuredSpan::covers(const std::string& topic) const {
+  return topics.empty() || std::ranges::count(topics, topic) > 0;
+}
 
-std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history, const MeasuredSpan& span) {
+std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history,
+                                          const MeasuredSpan& span) {
   switch (measure) {
     case Measure::produce_latency: return latency_samples(journeys_in(history, span), span, false);
-    case Measure::end_to_end_latency: return latency_samples(journeys_in(history, span), span, true);
+    case Measure::end_to_end_latency:
+      return latency_samples(journeys_in(history, span), span, true);
     case Measure::throughput: return throughput_samples(journeys_in(history, span), span);
     case Measure::consumer_lag: return lag_samples(journeys_in(history, span), span);
     default: return {};

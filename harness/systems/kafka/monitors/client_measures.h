@@ -14,13 +14,14 @@ namespace faultline::harness {
 struct MeasuredSpan {
   Time from{};
   Time until{};
-  Time workload_end{};  // Consumers stop at this time.
+  Time workload_end{};                // Consumers stop at this time.
   std::vector<std::string> topics{};  // An empty list means all topics.
 
   bool covers(const std::string& topic) const;
 };
 
 /// Returns no samples for a measure that cannot be computed from a history.
-std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history, const MeasuredSpan& span);
+std::vector<MeasureSample> client_samples(Measure measure, const checkers::LogHistory& history,
+                                          const MeasuredSpan& span);
 
 }  // namespace faultline::harness

@@ -8,9 +8,9 @@
 #include "broker/metadata/topic_name.h"
 #include "checkers/invariants/partition_finding.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "harness/systems/kafka/faults/replaceable.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "sim/hash.h"
 
 namespace faultline::harness {
@@ -22,10 +22,12 @@ constexpr std::int64_t entries_compared = 64;
 
 std::uint64_t digest_of(const raft::Entry& entry) {
   std::uint64_t digest = entry.body.index();
-  if (const auto* command = std::get_if<raft::Command>(&entry.body)) digest = sim::hash_bytes(command->data.bytes(), digest);
+  if (const auto* command = std::get_if<raft::Command>(&entry.body))
+    digest = sim::hash_bytes(command->data.bytes(), digest);
   if (const auto* changed = std::get_if<raft::VotersChanged>(&entry.body)) {
     for (const raft::Voter& voter : changed->voters) {
-      digest = hash_text(voter.endpoint, digest ^ voter.key.directory.high ^ voter.key.directory.low);
+      digest =
+          hash_text(voter.endpoint, digest ^ voter.key.directory.high ^ voter.key.directory.low);
     }
   }
   return digest;
@@ -55,9 +57,10 @@ std::vector<std::int64_t> positions_of(std::span<const RunningServer> servers) {
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
     positions.insert(positions.end(),
-                     {server.broker->node_id(), static_cast<std::int64_t>(server.incarnation), core.term().value(),
-                      core.leads() ? 1 : 0, core.commit_index().value(), core.durable_index().value(),
-                      core.log().base().index.value(), core.log().last().index.value(), core.log().last().term.value()});
+                     {server.broker->node_id(), static_cast<std::int64_t>(server.incarnation),
+                      core.term().value(), core.leads() ? 1 : 0, core.commit_index().value(),
+                      core.durable_index().value(), core.log().base().index.value(),
+                      core.log().last().index.value(), core.log().last().term.value()});
   }
   return positions;
 }
@@ -68,7 +71,8 @@ const RunningServer* active_controller(std::span<const RunningServer> servers) {
   const RunningServer* active = nullptr;
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
-    if (core.leads() && (active == nullptr || core.term() > active->broker->quorum().core().term())) active = &server;
+    if (core.leads() && (active == nullptr || core.term() > active->broker->quorum().core().term()))
+      active = &server;
   }
   return active;
 }
@@ -79,9 +83,11 @@ bool committed_nothing(const raft::Core& core) {
   return leader != nullptr && core.commit_index() < leader->first;
 }
 
-std::vector<std::int32_t> coordinator_of(const Target& target, const metadata::ClusterImage& image) {
+std::vector<std::int32_t> coordinator_of(const Target& target,
+                                         const metadata::ClusterImage& image) {
   const bool of_group = target.kind == Target::Kind::group_coordinator;
-  const metadata::TopicImage* topic = image.topic(of_group ? metadata::offsets_topic : metadata::transactions_topic);
+  const metadata::TopicImage* topic =
+      image.topic(of_group ? metadata::offsets_topic : metadata::transactions_topic);
   if (topic == nullptr || topic->partitions.empty()) return {};
   const std::int32_t index = coordinator::partition_of_key(target.key, topic->partitions.size());
   const std::int32_t leader = topic->partitions[static_cast<std::size_t>(index)].leader;
@@ -94,7 +100,9 @@ ClusterMonitor::ClusterMonitor(RunState& state)
     : state_(state),
       commits_(state),
       decisions_(state),
-      votes_([&state](std::vector<checkers::Finding> findings) { state.report(std::move(findings)); }) {}
+      votes_([&state](std::vector<checkers::Finding> findings) {
+        state.report(std::move(findings));
+      }) {}
 
 void ClusterMonitor::check(std::span<const RunningServer> servers) {
   check_newest(servers);
@@ -107,7 +115,8 @@ void ClusterMonitor::check(std::span<const RunningServer> servers) {
   state_.report(commits_.check(servers, decided_));
 }
 
-void ClusterMonitor::check_one(const TopicPartition& partition, std::span<const RunningServer> servers, LogMonitor& logs) {
+void ClusterMonitor::check_one(const TopicPartition& partition,
+                               std::span<const RunningServer> servers, LogMonitor& logs) {
   const std::int64_t before = applied_;
   const metadata::ClusterImage* image = check_newest(servers);
   if (applied_ != before) check_decisions(servers);
@@ -136,7 +145,8 @@ const metadata::ClusterImage* ClusterMonitor::check_newest(std::span<const Runni
 
 void ClusterMonitor::check_decisions(std::span<const RunningServer> servers) {
   state_.report(decisions_.check(servers));
-  decided_.elected_uncleanly.insert(decisions_.elected_uncleanly().begin(), decisions_.elected_uncleanly().end());
+  decided_.elected_uncleanly.insert(decisions_.elected_uncleanly().begin(),
+                                    decisions_.elected_uncleanly().end());
 }
 
 void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
@@ -146,7 +156,8 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
     if (broker.fenced) decided_.fenced.insert(id);
   }
 
-  std::erase_if(decided_.partitions, [&](const auto& entry) { return image.topic(entry.first.topic_id) == nullptr; });
+  std::erase_if(decided_.partitions,
+                [&](const auto& entry) { return image.topic(entry.first.topic_id) == nullptr; });
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       checkers::PartitionView view = view_of(image, topic.name, record);
@@ -154,8 +165,11 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
       if (view.recovering) decided_.elected_uncleanly.insert(view.partition);
       state_.report(rule_sets::views, checkers::check_view(view));
       const auto [before, is_new] = decided_.partitions.try_emplace({id, record.partition});
-      if (!is_new) state_.report(rule_sets::view_steps, checkers::check_view_progress(before->second, view));
-      if (is_new || before->second.leader_epoch != view.leader_epoch || before->second.isr != view.isr) note(view);
+      if (!is_new)
+        state_.report(rule_sets::view_steps, checkers::check_view_progress(before->second, view));
+      if (is_new || before->second.leader_epoch != view.leader_epoch ||
+          before->second.isr != view.isr)
+        note(view);
       before->second = std::move(view);
     }
   }
@@ -164,13 +178,16 @@ void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
 void ClusterMonitor::check_broker(const RunningServer& server) {
   Broker& broker = *server.broker;
   if (broker.lifecycle().epoch() >= 0)
-    state_.report(rule_sets::brokers, watch_.observe_broker(broker.node_id(), server.incarnation, broker.lifecycle().epoch()));
+    state_.report(rule_sets::brokers, watch_.observe_broker(broker.node_id(), server.incarnation,
+                                                            broker.lifecycle().epoch()));
 
   const auto known = decided_.broker_epochs.find(broker.node_id());
-  const bool decided_of_it = known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
+  const bool decided_of_it =
+      known != decided_.broker_epochs.end() && known->second == broker.lifecycle().epoch();
   if (decided_of_it && !decided_.fenced.contains(broker.node_id()))
-    state_.report(rule_sets::unfenced_brokers,
-                  checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
+    state_.report(
+        rule_sets::unfenced_brokers,
+        checkers::check_unfenced(broker.node_id(), known->second, broker.replicas().applied()));
 
   check_roles(broker);
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
@@ -179,8 +196,10 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
     replica.node = broker.node_id();
     replica.leads = true;
     replica.leader_epoch = partition->leader_epoch();
-    state_.report(rule_sets::leaders,
-                  watch_.observe_leader(subject_with_id(partition->topic_partition(), partition->topic_id()), replica));
+    state_.report(
+        rule_sets::leaders,
+        watch_.observe_leader(subject_with_id(partition->topic_partition(), partition->topic_id()),
+                              replica));
   }
 }
 
@@ -195,21 +214,26 @@ void ClusterMonitor::check_roles(Broker& broker) {
     if (const auto* record = image.partition(partition->topic_id(), partition->id().partition)) {
       replica.decided = {record->leader, record->leader_epoch};
     }
-    if (partition->leader_epoch() != replication::no_epoch) replica.held = {partition->leader(), partition->leader_epoch()};
+    if (partition->leader_epoch() != replication::no_epoch)
+      replica.held = {partition->leader(), partition->leader_epoch()};
 
-    for (const auto& [key, value] : image.config(metadata::ConfigScope::topic, partition->topic_partition().topic)) {
+    for (const auto& [key, value] :
+         image.config(metadata::ConfigScope::topic, partition->topic_partition().topic)) {
       // A broker keeps the lists of throttled replicas once for each topic, not in its partitions.
-      if (const auto* known = topic_config_table().find(key); known != nullptr && !key.ends_with(".throttled.replicas")) {
-        replica.settings.push_back({key, value, topic_config_table().get(partition->config(), *known)});
+      if (const auto* known = topic_config_table().find(key);
+          known != nullptr && !key.ends_with(".throttled.replicas")) {
+        replica.settings.push_back(
+            {key, value, topic_config_table().get(partition->config(), *known)});
       }
     }
 
     if (partition->configured()) {
       const LogConfig& in_force = partition->log().config();
       const TopicConfig& told = partition->config();
-      replica.settings.push_back({"segment.bytes", std::to_string(told.segment_bytes), std::to_string(in_force.segment_bytes)});
-      replica.settings.push_back(
-          {"retention.bytes", std::to_string(told.retention_bytes), std::to_string(in_force.retention_bytes)});
+      replica.settings.push_back({"segment.bytes", std::to_string(told.segment_bytes),
+                                  std::to_string(in_force.segment_bytes)});
+      replica.settings.push_back({"retention.bytes", std::to_string(told.retention_bytes),
+                                  std::to_string(in_force.retention_bytes)});
     }
 
     state_.report(rule_sets::roles, checkers::check_carried_out(replica));
@@ -218,10 +242,13 @@ void ClusterMonitor::check_roles(Broker& broker) {
 
 void ClusterMonitor::note(const checkers::PartitionView& view) const {
   const checkers::Names& names = state_.recorder.history().names;
-  const auto list = [&](const std::vector<std::int32_t>& brokers) { return to_text(checkers::list_of(brokers), names); };
+  const auto list = [&](const std::vector<std::int32_t>& brokers) {
+    return to_text(checkers::list_of(brokers), names);
+  };
   const std::string leader = view.leader < 0 ? "no broker" : names.node(view.leader);
-  const std::string text = leader + " leads " + view.partition.name + " in leader epoch " + std::to_string(view.leader_epoch) +
-                           ", ISR: " + list(view.isr) + (view.elr.empty() ? "" : ", ELR: " + list(view.elr));
+  const std::string text = leader + " leads " + view.partition.name + " in leader epoch " +
+                           std::to_string(view.leader_epoch) + ", ISR: " + list(view.isr) +
+                           (view.elr.empty() ? "" : ", ELR: " + list(view.elr));
   state_.run.events.add({"metadata.partition", "metadata", text, {view.partition}, Weight::detail});
 }
 
@@ -232,8 +259,8 @@ void ClusterMonitor::note_standings(const metadata::ClusterImage& image) {
     std::string& before = standings_[id];
     if (before == standing) continue;
     before = standing;
-    const std::string text = state_.recorder.history().names.node(id) + " is " + standing + ", with broker epoch " +
-                             std::to_string(broker.broker_epoch);
+    const std::string text = state_.recorder.history().names.node(id) + " is " + standing +
+                             ", with broker epoch " + std::to_string(broker.broker_epoch);
     state_.run.events.add({"metadata.broker", "metadata", text, {}, Weight::detail});
   }
 }
@@ -256,9 +283,11 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
     // A node that has lost its directory counts as a different node.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
-      if (state_.damage.affected_quorum(server.broker->node_id())) before.durable_index = 0;  // The node may have lost its log.
+      // The node may have lost its log.
+      if (state_.damage.affected_quorum(server.broker->node_id())) before.durable_index = 0;
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
-      state_.report(rule_sets::quorum_steps, checkers::check_quorum_progress(before.snapshot, nodes.back()));
+      state_.report(rule_sets::quorum_steps,
+                    checkers::check_quorum_progress(before.snapshot, nodes.back()));
     }
     before = {nodes.back(), server.broker->quorum().core().durable_index().value()};
   }
@@ -273,7 +302,8 @@ void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
       const TopicIdPartition key = partition->id();
       watermarks_[key][server.broker->node_id()] = partition->high_watermark();
       if (knows_what_is_committed(key, server.broker->node_id(), *partition)) {
-        acknowledged_[key] = state_.acknowledged_in(*decided_.partitions.at(key).partition.partition);
+        acknowledged_[key] =
+            state_.acknowledged_in(*decided_.partitions.at(key).partition.partition);
       }
     }
   }
@@ -281,9 +311,11 @@ void ClusterMonitor::before_power_loss(std::span<const RunningServer> servers) {
 
 // Followers learn the high watermark later than producers do, and a new leader may not know the
 // latest value yet.
-bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const {
+bool ClusterMonitor::knows_what_is_committed(const TopicIdPartition& key, std::int32_t node,
+                                             const Partition& partition) const {
   const auto view = decided_.partitions.find(key);
-  const bool leads = view != decided_.partitions.end() && view->second.leader == node && partition.leads();
+  const bool leads =
+      view != decided_.partitions.end() && view->second.leader == node && partition.leads();
   return leads && partition.leading()->latest_offset_known();
 }
 
@@ -291,7 +323,8 @@ void ClusterMonitor::check_recovered(const LogMonitor::RecoveredLogs& recovered)
   for (const auto& [key, watermarks] : watermarks_) check_partition(key, recovered);
 }
 
-void ClusterMonitor::check_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered) {
+void ClusterMonitor::check_partition(const TopicIdPartition& key,
+                                     const LogMonitor::RecoveredLogs& recovered) {
   const auto view = decided_.partitions.find(key);
   const auto topic = recovered.find(key.topic_id);
   if (view == decided_.partitions.end() || topic == recovered.end()) return;
@@ -304,7 +337,9 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key, const LogMonit
     const auto watermark = watermarks_.at(key).find(node);
     if (watermark == watermarks_.at(key).end()) continue;
     // The last start has found latent damage, and the replica is about to get the records back.
-    if (log.log_end < watermark->second && state_.damage.affected_log(*view->second.partition.partition, node)) continue;
+    if (log.log_end < watermark->second &&
+        state_.damage.affected_log(*view->second.partition.partition, node))
+      continue;
     checkers::ReplicaSnapshot& replica = replicas.emplace_back();
     replica.node = node;
     replica.log_start = log.log_start;
@@ -316,7 +351,8 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key, const LogMonit
   checkers::ReplicationRules rules;
   rules.unclean_election = state_.allows_unclean_election(name);
   verify_compacted(key, logs->second, replicas);
-  state_.report(rule_sets::recovered_partitions, checkers::check_replication(view->second, replicas, rules));
+  state_.report(rule_sets::recovered_partitions,
+                checkers::check_replication(view->second, replicas, rules));
 
   const auto acknowledged = acknowledged_.find(key);
   if (acknowledged == acknowledged_.end()) return;
@@ -324,13 +360,15 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key, const LogMonit
   records_looked_up_ += acknowledged->second.size();
   std::int64_t highest = 0;
   for (const auto& [node, watermark] : watermarks_.at(key)) highest = std::max(highest, watermark);
-  state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas, acknowledged->second));
+  state_.report(checkers::check_acknowledged_committed(view->second, highest, replicas,
+                                                       acknowledged->second));
 }
 
 // Compares the replicas of a compacted partition by key. The other rules then see only the offsets
 // that no replica has removed.
-void ClusterMonitor::verify_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
-                                     std::vector<checkers::ReplicaSnapshot>& replicas) {
+void ClusterMonitor::verify_compacted(const TopicIdPartition& key,
+                                      const std::map<std::int32_t, LogMonitor::Recovered>& logs,
+                                      std::vector<checkers::ReplicaSnapshot>& replicas) {
   const checkers::PartitionView& view = decided_.partitions.at(key);
   std::vector<checkers::CompactedReplica> in_sync;
   std::int64_t committed_end = 0;
@@ -358,11 +396,13 @@ const metadata::ClusterImage* newest_image(std::span<const RunningServer> server
   return newest;
 }
 
-std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage) {
+std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers,
+                                 const DamageLedger& damage) {
   const bool next = target.kind == Target::Kind::next_controller;
   if (next || target.kind == Target::Kind::active_controller) {
     const RunningServer* active = active_controller(servers);
-    const bool found = active != nullptr && (!next || committed_nothing(active->broker->quorum().core()));
+    const bool found =
+        active != nullptr && (!next || committed_nothing(active->broker->quorum().core()));
     return found ? std::vector{active->broker->node_id()} : std::vector<std::int32_t>{};
   }
 
@@ -372,7 +412,8 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   if (target.kind == Target::Kind::replaceable_broker) {
     const std::vector<std::int32_t> all = replaceable_brokers(*image, servers, damage);
     // Vary the choice, so that the first candidate is not always picked.
-    return all.empty() ? all : std::vector{all[static_cast<std::size_t>(image->applied()) % all.size()]};
+    return all.empty() ? all
+                       : std::vector{all[static_cast<std::size_t>(image->applied()) % all.size()]};
   }
 
   for (const auto& [id, topic] : image->topics()) {
@@ -390,20 +431,24 @@ std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningSe
   return {};
 }
 
-LivenessFailure not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
-                        const std::function<bool(std::int32_t broker)>& counts) {
+LivenessFailure not_converged(std::span<const TopicPartition> partitions,
+                              std::span<const RunningServer> servers,
+                              const std::function<bool(std::int32_t broker)>& counts) {
   const metadata::ClusterImage* image = newest_image(servers);
   if (image == nullptr) return {"no-metadata", "no process runs that knows the cluster's metadata"};
   for (const TopicPartition& partition : partitions) {
     const metadata::TopicImage* topic = image->topic(partition.topic);
     if (topic == nullptr) return {"no-topic", "there is no topic " + partition.topic};
-    const metadata::PartitionRecord& record = topic->partitions.at(static_cast<std::size_t>(partition.partition));
-    if (record.leader < 0) return {"leaderless", to_string(partition) + " has no leader", partition};
+    const metadata::PartitionRecord& record =
+        topic->partitions.at(static_cast<std::size_t>(partition.partition));
+    if (record.leader < 0)
+      return {"leaderless", to_string(partition) + " has no leader", partition};
     const auto wanted = std::count_if(record.replicas.begin(), record.replicas.end(), counts);
     const auto in_sync = std::count_if(record.isr.begin(), record.isr.end(), counts);
     if (in_sync != wanted) {
       return {"out-of-sync",
-              to_string(partition) + " has " + std::to_string(in_sync) + " of " + std::to_string(wanted) + " replicas in sync",
+              to_string(partition) + " has " + std::to_string(in_sync) + " of " +
+                  std::to_string(wanted) + " replicas in sync",
               partition};
     }
   }
@@ -411,21 +456,23 @@ LivenessFailure not_converged(std::span<const TopicPartition> partitions, std::s
 }
 
 LivenessFailure not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
-                       std::span<const RunningServer> servers) {
+                             std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   for (const TopicPartition& partition : partitions) {
-    const auto& record = image->topic(partition.topic)->partitions.at(static_cast<std::size_t>(partition.partition));
+    const auto& record =
+        image->topic(partition.topic)->partitions.at(static_cast<std::size_t>(partition.partition));
     const auto topic = std::ranges::find(spec_of(scenario).topics, partition.topic, &Topic::name);
     const auto wanted = static_cast<std::size_t>(replication_of(scenario, *topic));
     if (record.replicas.size() != wanted) {
       return {"replica-count",
-              to_string(partition) + " has " + std::to_string(record.replicas.size()) + " replicas, and was to have " +
-                  std::to_string(wanted),
+              to_string(partition) + " has " + std::to_string(record.replicas.size()) +
+                  " replicas, and was to have " + std::to_string(wanted),
               partition};
     }
     // Kafka gives a partition back to its preferred leader only every five minutes.
     if (record.leader != record.replicas.front() && !is_like_kafka(scenario))
-      return {"preferred-leader", to_string(partition) + " is not led by its preferred leader", partition};
+      return {"preferred-leader", to_string(partition) + " is not led by its preferred leader",
+              partition};
   }
   return {};
 }

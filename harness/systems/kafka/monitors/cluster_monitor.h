@@ -19,12 +19,12 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/cluster_invariants.h"
 #include "checkers/invariants/quorum_invariants.h"
+#include "harness/systems/kafka/liveness/liveness_failure.h"
 #include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/monitors/decision_monitor.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/monitors/metadata_monitor.h"
 #include "harness/systems/kafka/run_state.h"
-#include "harness/systems/kafka/liveness/liveness_failure.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/quorum/vote_monitor.h"
 
@@ -38,7 +38,8 @@ class ClusterMonitor {
   void check(std::span<const RunningServer> servers);
   /// Checks the replicas of one partition that has just changed: their logs, and whether they have
   /// the committed records. Does not suspend.
-  void check_one(const TopicPartition& partition, std::span<const RunningServer> servers, LogMonitor& logs);
+  void check_one(const TopicPartition& partition, std::span<const RunningServer> servers,
+                 LogMonitor& logs);
   /// Every step of every quorum node must be passed to this monitor.
   VoteMonitor& votes() { return votes_; }
 
@@ -63,18 +64,22 @@ class ClusterMonitor {
   void note_standings(const metadata::ClusterImage& image);
   void check_broker(const RunningServer& server);
   void check_roles(Broker& broker);
-  bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node, const Partition& partition) const;
+  bool knows_what_is_committed(const TopicIdPartition& key, std::int32_t node,
+                               const Partition& partition) const;
   void check_quorum(std::span<const RunningServer> servers);
-  void verify_compacted(const TopicIdPartition& key, const std::map<std::int32_t, LogMonitor::Recovered>& logs,
-                       std::vector<checkers::ReplicaSnapshot>& replicas);
+  void verify_compacted(const TopicIdPartition& key,
+                        const std::map<std::int32_t, LogMonitor::Recovered>& logs,
+                        std::vector<checkers::ReplicaSnapshot>& replicas);
   void check_partition(const TopicIdPartition& key, const LogMonitor::RecoveredLogs& recovered);
 
   RunState& state_;
-  DecidedViews decided_;  // The controller's decisions at the last check.
+  DecidedViews decided_;                           // The controller's decisions at the last check.
   std::map<std::int32_t, std::string> standings_;  // Each broker's status at the last check.
   std::int64_t applied_ = -1;  // The position of the newest image that was checked.
-  std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;  // The high watermarks before the power loss, keyed by partition and node.
-  std::map<std::string, QuorumMark> quorum_;  // Each quorum node's state at the last check, keyed by name and directory.
+  /// The high watermarks before the power loss, keyed by partition and node.
+  std::map<TopicIdPartition, std::map<std::int32_t, std::int64_t>> watermarks_;
+  /// Each quorum node's state at the last check, keyed by name and directory.
+  std::map<std::string, QuorumMark> quorum_;
   std::vector<std::int64_t> quorum_positions_;  // The positions of all nodes at the last check.
   // The records acknowledged before the power loss, for partitions whose leader knew what was
   // committed.
@@ -92,16 +97,18 @@ class ClusterMonitor {
 const metadata::ClusterImage* newest_image(std::span<const RunningServer> servers);
 
 /// Returns the ids of the nodes that `target` refers to now. The result may be empty.
-std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers, const DamageLedger& damage);
+std::vector<std::int32_t> ids_of(const Target& target, std::span<const RunningServer> servers,
+                                 const DamageLedger& damage);
 
 /// Returns a sentence that says why the replicas selected by `counts` are not all in sync yet. The
 /// result is empty if they are in sync.
-LivenessFailure not_converged(std::span<const TopicPartition> partitions, std::span<const RunningServer> servers,
-                        const std::function<bool(std::int32_t broker)>& counts);
+LivenessFailure not_converged(std::span<const TopicPartition> partitions,
+                              std::span<const RunningServer> servers,
+                              const std::function<bool(std::int32_t broker)>& counts);
 
 /// Returns a sentence if a converged partition is not yet in the requested state. In that state it
 /// has all of its replicas, and the first replica is the leader.
 LivenessFailure not_as_asked(const Scenario& scenario, std::span<const TopicPartition> partitions,
-                       std::span<const RunningServer> servers);
+                             std::span<const RunningServer> servers);
 
 }  // namespace faultline::harness

@@ -12,9 +12,11 @@ namespace {
 constexpr std::uint64_t checks_per_producers = 4;
 
 checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry& entry) {
-  checkers::ProducerMark mark{.producer = id, .epoch = entry.epoch, .last_offset = entry.last_offset};
+  checkers::ProducerMark mark{
+      .producer = id, .epoch = entry.epoch, .last_offset = entry.last_offset};
   auto iterator = mark.batches.begin();
-  for (auto batch = entry.batches().rbegin(); batch != entry.batches().rend() && iterator != mark.batches.end(); ++batch) {
+  for (auto batch = entry.batches().rbegin();
+       batch != entry.batches().rend() && iterator != mark.batches.end(); ++batch) {
     *iterator++ = {.last_sequence = batch->last_sequence, .last_offset = batch->last_offset};
   }
   return mark;
@@ -30,10 +32,12 @@ checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers)
   marks.safe_end = log.durable_end();
   marks.log_end = log.log_end();
   marks.epochs.reserve(log.epoch_starts().size());
-  for (const EpochStart& start : log.epoch_starts()) marks.epochs.push_back({start.epoch, start.start_offset});
+  for (const EpochStart& start : log.epoch_starts())
+    marks.epochs.push_back({start.epoch, start.start_offset});
   if (!with_producers) return marks;
   marks.producers.reserve(log.producers().entries().size());
-  for (const auto& [id, entry] : log.producers().entries()) marks.producers.push_back(mark_of(id, entry));
+  for (const auto& [id, entry] : log.producers().entries())
+    marks.producers.push_back(mark_of(id, entry));
   return marks;
 }
 
@@ -52,25 +56,33 @@ void learn(checkers::PartitionView& view, const Partition& partition) {
 // Considers only the data-destroying fault kinds from `mildest` upwards.
 bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
   return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
-    const bool counts = fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
+    const bool counts =
+        fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
     return counts && endangers_data(scenario, fault.kind, fault);
   });
 }
 
-bool alters_settings(const Admin& admin) { return std::ranges::count(admin.actions, AdminAction::alter_config) > 0; }
+bool alters_settings(const Admin& admin) {
+  return std::ranges::count(admin.actions, AdminAction::alter_config) > 0;
+}
 
 }  // namespace
 
-bool disks_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::bit_rot); }
+bool disks_keep_promises(const Scenario& scenario) {
+  return none_breaks_promises(scenario, FaultKind::bit_rot);
+}
 
-bool metadata_keep_promises(const Scenario& scenario) { return none_breaks_promises(scenario, FaultKind::latent_sector_error); }
+bool metadata_keep_promises(const Scenario& scenario) {
+  return none_breaks_promises(scenario, FaultKind::latent_sector_error);
+}
 
 CommitMonitor::CommitMonitor(const RunState& state)
     : state_(state),
       checkers_(disks_keep_promises(state.scenario)),
       minimum_is_fixed_(std::ranges::none_of(state.spec.admins, alters_settings)) {}
 
-std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers, const DecidedViews& decided) {
+std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers,
+                                                    const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
   if (!checkers_) return findings;
   ++checks_;
@@ -79,18 +91,23 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
   const bool with_producers = checks_ % checks_per_producers == 0;
   for (const auto& [key, view] : decided.partitions) {
     const auto found = running.find(key);
-    const auto replicas = found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
-    for (checkers::Finding& finding : check_view(view, replicas, decided.broker_epochs, with_producers))
+    const auto replicas =
+        found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
+    for (checkers::Finding& finding :
+         check_view(view, replicas, decided.broker_epochs, with_producers))
       findings.push_back(std::move(finding));
-    for (checkers::Finding& finding : check_minimum(view.partition, replicas)) findings.push_back(std::move(finding));
+    for (checkers::Finding& finding : check_minimum(view.partition, replicas))
+      findings.push_back(std::move(finding));
   }
   return findings;
 }
 
-std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
+std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& key,
+                                                        std::span<const RunningReplica> running,
                                                         const DecidedViews& decided) {
   const auto view = decided.partitions.find(key);
-  const bool checked = checkers_ && view != decided.partitions.end() && !decided.elected_uncleanly.contains(view->second.partition);
+  const bool checked = checkers_ && view != decided.partitions.end() &&
+                       !decided.elected_uncleanly.contains(view->second.partition);
   if (!checked) return {};
   return check_view(view->second, running, decided.broker_epochs, false);
 }
@@ -104,17 +121,18 @@ std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMon
     if (!server.broker->config().has_broker_role()) continue;
     for (std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
       const TopicIdPartition key = partition->id();
-      if (partition->being_cut() || !server.broker->replicas().partition(key.topic_id, key.partition)) continue;
+      if (partition->being_cut() ||
+          !server.broker->replicas().partition(key.topic_id, key.partition))
+        continue;
       replicas[key].push_back({&server, std::move(partition)});
     }
   }
   return replicas;
 }
 
-std::vector<checkers::Finding> CommitMonitor::check_view(const checkers::PartitionView& decided,
-                                                    std::span<const RunningReplica> running,
-                                                    const std::map<std::int32_t, std::int64_t>& broker_epochs,
-                                                    bool with_producers) {
+std::vector<checkers::Finding> CommitMonitor::check_view(
+    const checkers::PartitionView& decided, std::span<const RunningReplica> running,
+    const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers) {
   const TopicPartition& name = *decided.partition.partition;
   if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
 
@@ -126,18 +144,20 @@ std::vector<checkers::Finding> CommitMonitor::check_view(const checkers::Partiti
     checkers::ReplicaMarks& marks = replicas.emplace_back(marks_of(*partition, with_producers));
     marks.node = server->broker->node_id();
     const auto epoch = broker_epochs.find(marks.node);
-    marks.registered = epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
+    marks.registered =
+        epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
   }
 
   state_.run.count(rule_sets::replica_sets);
   if (with_producers && replicas.size() > 1) state_.run.count(rule_sets::replica_producers);
   const auto gone = state_.gone_below.find(name);
-  return watch_.observe(view, replicas, acknowledged_end(name), gone == state_.gone_below.end() ? 0 : gone->second);
+  return watch_.observe(view, replicas, acknowledged_end(name),
+                        gone == state_.gone_below.end() ? 0 : gone->second);
 }
 
 // The minimum ISR size comes from the scenario, not from the broker's own view.
-std::vector<checkers::Finding> CommitMonitor::check_minimum(const checkers::Subject& subject,
-                                                            std::span<const RunningReplica> running) {
+std::vector<checkers::Finding> CommitMonitor::check_minimum(
+    const checkers::Subject& subject, std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;
   if (!minimum_is_fixed_) return findings;
   for (const auto& [server, partition] : running) {
@@ -148,16 +168,20 @@ std::vector<checkers::Finding> CommitMonitor::check_minimum(const checkers::Subj
                                       .replicas = known.replicas.size(),
                                       .in_sync = known.isr.size(),
                                       .high_watermark = partition->high_watermark()};
-    const auto minimum = static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
+    const auto minimum =
+        static_cast<std::size_t>(state_.min_insync_replicas(partition->topic_partition().topic));
     state_.run.count(rule_sets::watermarks);
-    for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum)) findings.push_back(std::move(finding));
+    for (checkers::Finding& finding : minimum_watch_.observe(subject, marks, minimum))
+      findings.push_back(std::move(finding));
   }
   return findings;
 }
 
 std::int64_t CommitMonitor::acknowledged_end(const TopicPartition& partition) const {
   const auto found = state_.acknowledged.find(partition);
-  return found == state_.acknowledged.end() || found->second.empty() ? 0 : found->second.rbegin()->first + 1;
+  return found == state_.acknowledged.end() || found->second.empty()
+             ? 0
+             : found->second.rbegin()->first + 1;
 }
 
 }  // namespace faultline::harness

@@ -33,7 +33,8 @@ struct DecidedViews {
   std::map<TopicIdPartition, checkers::PartitionView> partitions;
   std::map<std::int32_t, std::int64_t> broker_epochs;
   std::set<std::int32_t> fenced;
-  std::set<checkers::Subject> elected_uncleanly;  // The partitions that have ever had an unclean election.
+  /// The partitions that have ever had an unclean election.
+  std::set<checkers::Subject> elected_uncleanly;
 };
 
 /// Returns true if no fault destroys durable data, so that committed records stay committed. In a
@@ -48,7 +49,8 @@ class CommitMonitor {
   explicit CommitMonitor(const RunState& state);
 
   /// Does not suspend.
-  std::vector<checkers::Finding> check(std::span<const RunningServer> servers, const DecidedViews& decided);
+  std::vector<checkers::Finding> check(std::span<const RunningServer> servers,
+                                       const DecidedViews& decided);
 
   struct RunningReplica {
     const RunningServer* server = nullptr;
@@ -56,14 +58,18 @@ class CommitMonitor {
   };
   /// Like check(), for one partition. `running` holds all of its replicas that are running and are
   /// not being truncated. Does not suspend.
-  std::vector<checkers::Finding> check_one(const TopicIdPartition& key, std::span<const RunningReplica> running,
+  std::vector<checkers::Finding> check_one(const TopicIdPartition& key,
+                                           std::span<const RunningReplica> running,
                                            const DecidedViews& decided);
 
  private:
-  static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(std::span<const RunningServer> servers);
-  std::vector<checkers::Finding> check_view(const checkers::PartitionView& decided, std::span<const RunningReplica> running,
-                                       const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
-  std::vector<checkers::Finding> check_minimum(const checkers::Subject& subject, std::span<const RunningReplica> running);
+  static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(
+      std::span<const RunningServer> servers);
+  std::vector<checkers::Finding> check_view(
+      const checkers::PartitionView& decided, std::span<const RunningReplica> running,
+      const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
+  std::vector<checkers::Finding> check_minimum(const checkers::Subject& subject,
+                                               std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
   const RunState& state_;

@@ -61,7 +61,8 @@ std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningSer
   return std::exchange(findings_, {});
 }
 
-void DecisionMonitor::follow_to(const raft::Core& furthest, std::span<const RunningServer> servers) {
+void DecisionMonitor::follow_to(const raft::Core& furthest,
+                                std::span<const RunningServer> servers) {
   if (!started_ || furthest.log().base().index > last_) start_over(servers);
   if (!started_ || furthest.log().base().index > last_) return;
   while (last_ < furthest.commit_index()) follow(furthest.log().at(raft::Index(last_.value() + 1)));
@@ -71,7 +72,8 @@ void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
   const control::MetadataLog* newest = nullptr;
   for (const RunningServer& server : servers) {
     const control::MetadataLog& metadata = server.broker->metadata();
-    if (newest == nullptr || metadata.position().index > newest->position().index) newest = &metadata;
+    if (newest == nullptr || metadata.position().index > newest->position().index)
+      newest = &metadata;
   }
   if (newest == nullptr || newest->position().index <= last_) return;
   image_ = newest->image();
@@ -96,17 +98,20 @@ void DecisionMonitor::follow(const raft::Entry& entry) {
 }
 
 void DecisionMonitor::take(const metadata::Record& record) {
-  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record)) check_record(*partition);
+  if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record))
+    check_record(*partition);
   if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) {
     state_.run.count(rule_sets::producer_ids);
     add(watch_.gave_producer_ids(ids->next_producer_id));
   }
   if (const auto* broker = std::get_if<metadata::BrokerRecord>(&record)) {
     const auto known = brokers_.find(broker->broker_id);
-    if (known == brokers_.end() || known->second.epoch != broker->broker_epoch) registered_.push_back(broker->broker_id);
+    if (known == brokers_.end() || known->second.epoch != broker->broker_epoch)
+      registered_.push_back(broker->broker_id);
     brokers_[broker->broker_id] = view_of(*broker);
   }
-  static_cast<void>(image_.apply(record));  // The servers that read an invalid record report the error.
+  // The servers that read an invalid record report the error.
+  static_cast<void>(image_.apply(record));
 }
 
 void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
@@ -127,7 +132,8 @@ void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
   }
 
   const auto vouched_for = [&](std::int64_t broker_epoch) {
-    return state_.vouched_for.contains({{topic->name, record.partition}, from.partition_epoch, broker_epoch});
+    return state_.vouched_for.contains(
+        {{topic->name, record.partition}, from.partition_epoch, broker_epoch});
   };
   add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
@@ -150,21 +156,26 @@ void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
   }
   const auto before = brokers_before_.find(record.broker_id);
   state_.run.count(rule_sets::registrations);
-  add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second, view_of(record), partitions));
+  add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second,
+                        view_of(record), partitions));
 }
 
 // A broker's registration must have reported all damage that the broker found when it opened its
 // logs.
 void DecisionMonitor::check_damage(const RunningServer& server) {
   const auto asked = to_be_asked_.find(server.broker->node_id());
-  if (asked == to_be_asked_.end() || server.broker->lifecycle().epoch() != asked->second.broker_epoch) return;
-  // A fenced broker may be registering again, with damage that it has found after it got this epoch.
+  if (asked == to_be_asked_.end() ||
+      server.broker->lifecycle().epoch() != asked->second.broker_epoch)
+    return;
+  // A fenced broker may be registering again, with damage that it has found after it got this
+  // epoch.
   if (server.broker->lifecycle().fenced()) return;
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});
     if (partition == asked->second.partitions.end()) continue;
     state_.run.count(rule_sets::damaged_logs);
-    add(checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch, partition->second));
+    add(checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch,
+                                                 partition->second));
   }
   to_be_asked_.erase(asked);
 }
@@ -174,7 +185,8 @@ void DecisionMonitor::check_beliefs(const RunningServer& server) {
     if (!partition->leads()) continue;
     const replication::PartitionState& committed = partition->leading()->isr().committed();
     const TopicIdPartition key = partition->id();
-    std::int32_t& checked = believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
+    std::int32_t& checked =
+        believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
     if (std::exchange(checked, committed.partition_epoch) == committed.partition_epoch) continue;
     checkers::PartitionView belief;
     belief.partition = subject_with_id(partition->topic_partition(), partition->topic_id());

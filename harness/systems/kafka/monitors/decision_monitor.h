@@ -29,7 +29,8 @@ checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& t
 
 class DecisionMonitor {
  public:
-  explicit DecisionMonitor(RunState& state) : state_(state), checkers_(metadata_keep_promises(state.scenario)) {}
+  explicit DecisionMonitor(RunState& state)
+      : state_(state), checkers_(metadata_keep_promises(state.scenario)) {}
 
   /// Does not suspend.
   std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
@@ -54,7 +55,8 @@ class DecisionMonitor {
   bool started_ = false;
   checkers::DecisionWatch watch_;
   checkers::DecisionWatch::Brokers brokers_;  // The current state of the brokers.
-  checkers::DecisionWatch::Brokers brokers_before_;  // The state of the brokers before the current entry.
+  /// The state of the brokers before the current entry.
+  checkers::DecisionWatch::Brokers brokers_before_;
   std::vector<std::int32_t> registered_;  // The brokers that registered in the current entry.
   // The state at the time when a broker registered. A broker that may not know its own epoch yet is
   // asked later for what it had reported.

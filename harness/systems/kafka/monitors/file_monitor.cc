@@ -10,7 +10,8 @@ namespace faultline::harness {
 namespace {
 
 constexpr Duration removal_time_max = 3s;
-// A server keeps its newest snapshot. It may also be sending an older one, and receiving a newer one.
+// A server keeps its newest snapshot. It may also be sending an older one, and receiving a newer
+// one.
 constexpr std::ptrdiff_t snapshots_kept_max = 3;
 
 struct Leftover {
@@ -23,28 +24,37 @@ bool can_fail_removals(const FaultSpec& fault) {
   return fault.kind >= FaultKind::sync_error && fault.kind < FaultKind::partition;
 }
 
-Result<> list_leftover_segments(Disk& disk, const PartitionLog& log, std::vector<Leftover>& leftovers) {
+Result<> list_leftover_segments(Disk& disk, const PartitionLog& log,
+                                std::vector<Leftover>& leftovers) {
   for (const DirectoryEntry& entry : TRY(disk.list(log.directory(), no_deadline))) {
     const std::string path = log.directory() + "/" + entry.name;
-    const bool is_unused = SegmentName::parse(entry.name) && std::ranges::count(log.segments().all(), path, &Segment::path) == 0;
-    if (is_unused || entry.name.ends_with(draft_suffix)) leftovers.push_back({"segment", "the file " + path});
+    const bool is_unused = SegmentName::parse(entry.name) &&
+                           std::ranges::count(log.segments().all(), path, &Segment::path) == 0;
+    if (is_unused || entry.name.ends_with(draft_suffix))
+      leftovers.push_back({"segment", "the file " + path});
   }
   return {};
 }
 
-Result<> list_leftovers_of_quorum(Disk& disk, const raft::Log& log, std::vector<Leftover>& leftovers) {
-  const auto is_snapshot = [](const DirectoryEntry& entry) { return entry.name.starts_with("snapshot-"); };
-  if (std::ranges::count_if(TRY(disk.list("quorum", no_deadline)), is_snapshot) > snapshots_kept_max)
+Result<> list_leftovers_of_quorum(Disk& disk, const raft::Log& log,
+                                  std::vector<Leftover>& leftovers) {
+  const auto is_snapshot = [](const DirectoryEntry& entry) {
+    return entry.name.starts_with("snapshot-");
+  };
+  if (std::ranges::count_if(TRY(disk.list("quorum", no_deadline)), is_snapshot) >
+      snapshots_kept_max)
     leftovers.push_back({"snapshot", "old snapshots of the metadata"});
   // The file is cut between two records, and a record can have many entries.
   constexpr std::uint64_t entry_overhead_max = 200;
   std::uint64_t bytes_max = 16 << 10;
-  for (std::int64_t index = log.base().index.value() + 1; index <= log.last().index.value(); ++index) {
+  for (std::int64_t index = log.base().index.value() + 1; index <= log.last().index.value();
+       ++index) {
     const auto* const command = std::get_if<raft::Command>(&log.at(raft::Index(index)).body);
     bytes_max += 2 * (entry_overhead_max + (command != nullptr ? command->data.size() : 0));
   }
   const std::unique_ptr<File> file = TRY(disk.open("quorum/log", OpenMode::read, no_deadline));
-  if (TRY(file->size()) > bytes_max) leftovers.push_back({"quorum-log", "entries of the metadata log that a snapshot covers"});
+  if (TRY(file->size()) > bytes_max)
+    leftovers.push_back({"quorum-log", "entries of the metadata log that a snapshot covers"});
   return {};
 }
 
@@ -57,8 +67,10 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
     TRY(list_leftover_segments(disk, partition->log(), leftovers));
   }
   for (const DirectoryEntry& entry : TRY(disk.list("", no_deadline))) {
-    const bool is_of_log = entry.is_directory && entry.name.find_first_of("-~") != std::string::npos;
-    if (is_of_log && !in_use.contains(entry.name)) leftovers.push_back({"directory", "the directory " + entry.name});
+    const bool is_of_log =
+        entry.is_directory && entry.name.find_first_of("-~") != std::string::npos;
+    if (is_of_log && !in_use.contains(entry.name))
+      leftovers.push_back({"directory", "the directory " + entry.name});
   }
   TRY(list_leftovers_of_quorum(disk, broker.quorum().core().log(), leftovers));
   return leftovers;
@@ -67,21 +79,27 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
 }  // namespace
 
 void check_files(RunState& state, Env& env, Broker& broker) {
-  if (state.spec.cluster.directories.high > 1 || std::ranges::any_of(state.scenario.faults, can_fail_removals)) return;
+  if (state.spec.cluster.directories.high > 1 ||
+      std::ranges::any_of(state.scenario.faults, can_fail_removals))
+    return;
   const Time give_up = after(state.now(), removal_time_max);
   Result<std::vector<Leftover>> leftovers = leftovers_of(env.disk, broker);
-  while (leftovers && !leftovers->empty() && state.now() < give_up && sleep_until(after(env.clock.now(), 100ms))) {
+  while (leftovers && !leftovers->empty() && state.now() < give_up &&
+         sleep_until(after(env.clock.now(), 100ms))) {
     const std::vector<Leftover> before = *std::move(leftovers);
     leftovers = leftovers_of(env.disk, broker);
     if (leftovers)
-      std::erase_if(*leftovers, [&](const Leftover& one) { return std::ranges::count(before, one.what, &Leftover::what) == 0; });
+      std::erase_if(*leftovers, [&](const Leftover& one) {
+        return std::ranges::count(before, one.what, &Leftover::what) == 0;
+      });
   }
   if (!leftovers) return;
   state.run.count(rule_sets::disks);
   if (leftovers->empty() || state.now() < give_up) return;
   state.report(
       {{.anomaly = std::string(checkers::anomaly::never_happened),
-        .sentence = checkers::say("{} has not removed {}", checkers::part::Node{broker.node_id()}, leftovers->front().what),
+        .sentence = checkers::say("{} has not removed {}", checkers::part::Node{broker.node_id()},
+                                  leftovers->front().what),
         .variant = "leftover-" + leftovers->front().variant}});
 }
 

@@ -15,7 +15,8 @@ constexpr int fetches_from_before = 3;
 std::vector<std::shared_ptr<Partition>> partitions_led_by(Broker& broker) {
   if (!broker.config().has_broker_role()) return {};
   std::vector<std::shared_ptr<Partition>> led = broker.replicas().partitions();
-  std::erase_if(led, [](const std::shared_ptr<Partition>& partition) { return !partition->leads(); });
+  std::erase_if(led,
+                [](const std::shared_ptr<Partition>& partition) { return !partition->leads(); });
   return led;
 }
 
@@ -28,7 +29,8 @@ std::optional<Time> last_fetch_of(const Partition& partition, std::int32_t follo
 
 }  // namespace
 
-std::vector<HistoryMonitor::Server> quorum_servers(const std::vector<std::unique_ptr<BrokerHost>>& hosts) {
+std::vector<HistoryMonitor::Server> quorum_servers(
+    const std::vector<std::unique_ptr<BrokerHost>>& hosts) {
   std::vector<HistoryMonitor::Server> servers;
   for (const auto& host : hosts) {
     Broker* const broker = host->broker();
@@ -36,12 +38,14 @@ std::vector<HistoryMonitor::Server> quorum_servers(const std::vector<std::unique
     // The check whether a server still serves is needed only if the server has seen a different
     // history.
     const bool has_met_other = !broker->quorum().nodes_of_other_histories().empty();
-    servers.push_back({host->name(), &broker->quorum(), !has_met_other || !partitions_led_by(*broker).empty()});
+    servers.push_back(
+        {host->name(), &broker->quorum(), !has_met_other || !partitions_led_by(*broker).empty()});
   }
   return servers;
 }
 
-void FetchMonitor::check(const std::vector<std::unique_ptr<BrokerHost>>& hosts, HistoryMonitor& histories) {
+void FetchMonitor::check(const std::vector<std::unique_ptr<BrokerHost>>& hosts,
+                         HistoryMonitor& histories) {
   const auto before = std::exchange(served_, {});
   for (const auto& leader : hosts) {
     for (const auto& follower : hosts) {
@@ -57,7 +61,8 @@ void FetchMonitor::check(const std::vector<std::unique_ptr<BrokerHost>>& hosts, 
         if (std::exchange(fetches.last, *last) != *last) ++fetches.count;
         if (fetches.count <= fetches_from_before) continue;
         histories.report(checkers::anomaly::histories_mixed, follower->name(),
-                         "replicates " + std::get<2>(key) + " from " + leader->name() + ", which has another history");
+                         "replicates " + std::get<2>(key) + " from " + leader->name() +
+                             ", which has another history");
       }
     }
   }

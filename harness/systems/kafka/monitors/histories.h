@@ -15,7 +15,8 @@
 
 namespace faultline::harness {
 
-std::vector<HistoryMonitor::Server> quorum_servers(const std::vector<std::unique_ptr<BrokerHost>>& hosts);
+std::vector<HistoryMonitor::Server> quorum_servers(
+    const std::vector<std::unique_ptr<BrokerHost>>& hosts);
 
 /// Reports a leader that goes on serving the fetches of a follower from another history.
 class FetchMonitor {

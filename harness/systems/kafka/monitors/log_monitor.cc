@@ -3,8 +3,8 @@
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/topics/compacted_topics.h"
 #include "harness/systems/kafka/workloads/payload.h"
 
 namespace faultline::harness {
@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::size_t read_bytes = 1 << 20;
 
-checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnation, Partition& partition) {
+checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnation,
+                                     Partition& partition) {
   checkers::PartitionSnapshot snapshot;
   snapshot.node = node;
   snapshot.partition = partition.topic_partition();
@@ -21,7 +22,8 @@ checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnatio
   snapshot.high_watermark = partition.high_watermark();
   snapshot.durable_end = partition.log().durable_end();
   snapshot.log_end = partition.log().log_end();
-  snapshot.must_start_over = snapshot.log_start == snapshot.log_end && !partition.log().epochs().latest();
+  snapshot.must_start_over =
+      snapshot.log_start == snapshot.log_end && !partition.log().epochs().latest();
   return snapshot;
 }
 
@@ -29,7 +31,8 @@ checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnatio
 checkers::Finding at_odds(const checkers::PartitionSnapshot& now, const std::string& broken) {
   return {.anomaly = std::string(checkers::anomaly::log_at_odds),
           .subject = now.partition,
-          .sentence = checkers::say("{} on {}: {}", now.partition.name, checkers::part::Node{now.node}, broken)};
+          .sentence = checkers::say("{} on {}: {}", now.partition.name,
+                                    checkers::part::Node{now.node}, broken)};
 }
 
 checkers::NumberedBatch numbered(const protocol::BatchView& batch) {
@@ -45,7 +48,8 @@ std::vector<checkers::NumberedBatch> remembered_by(const Partition& partition) {
   std::vector<checkers::NumberedBatch> batches;
   for (const auto& [id, entry] : partition.log().producers().entries()) {
     for (const replication::RememberedBatch& batch : entry.batches()) {
-      batches.push_back({id, entry.epoch, batch.first_sequence, batch.last_sequence, batch.base_offset, batch.last_offset});
+      batches.push_back({id, entry.epoch, batch.first_sequence, batch.last_sequence,
+                         batch.base_offset, batch.last_offset});
     }
   }
   return batches;
@@ -65,28 +69,35 @@ bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordA
   for (protocol::RawRecord record;;) {
     const Result<bool> found = iterator->next(record);
     if (!found || !*found) return found.has_value();
-    const Bytes payload = record.value ? *record.value : record.headers.last(std::min(record.headers.size(), payload_bytes_min));
-    const std::optional<std::int64_t> number = peek_payload(payload);  // The batch's checksum has already been verified.
-    records.push_back(
-        {protocol::wrapping_sum(batch.base_offset(), record.offset_delta), number ? *number : number_of_garbage(payload)});
+    const Bytes payload =
+        record.value ? *record.value
+                     : record.headers.last(std::min(record.headers.size(), payload_bytes_min));
+    // The batch's checksum has already been verified.
+    const std::optional<std::int64_t> number = peek_payload(payload);
+    records.push_back({protocol::wrapping_sum(batch.base_offset(), record.offset_delta),
+                       number ? *number : number_of_garbage(payload)});
   }
 }
 
 }  // namespace
 
 void LogMonitor::check(std::uint64_t incarnation, Broker& broker) {
-  for_each_partition(broker, [&](const auto& partition) { check_one(broker.node_id(), incarnation, partition); });
+  for_each_partition(
+      broker, [&](const auto& partition) { check_one(broker.node_id(), incarnation, partition); });
 }
 
-void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition) {
+void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation,
+                           const std::shared_ptr<Partition>& partition) {
   if (partition->being_cut()) return;
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
   state_.report(rule_sets::logs, checkers::check_snapshot(now));
-  if (const std::optional<std::string> broken = partition->log().check_invariants()) state_.report({at_odds(now, *broken)});
+  if (const std::optional<std::string> broken = partition->log().check_invariants())
+    state_.report({at_odds(now, *broken)});
   Marks& before = last_marks_[{node, now.partition}];
   // A follower of a compacted log may have to give up committed records, and copy them anew.
   const std::uint64_t times_started_over = partition->log().times_started_over();
-  const bool copies_anew = partition->log().config().compaction && before.times_started_over != times_started_over;
+  const bool copies_anew =
+      partition->log().config().compaction && before.times_started_over != times_started_over;
   if (before.replica.lock() == partition && !copies_anew)
     state_.report(rule_sets::log_steps, checkers::check_progress(before.snapshot, now));
   before = {partition, std::move(now), times_started_over};
@@ -113,16 +124,21 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
 
     // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
     const std::string& topic = partition.topic_partition().topic;
-    now.compacted = compacts(state_.scenario, topic) ||
-                    state_.topic_setting(topic, "cleanup.policy", "log.cleanup.policy", "").find("compact") != std::string::npos;
+    now.compacted =
+        compacts(state_.scenario, topic) ||
+        state_.topic_setting(topic, "cleanup.policy", "log.cleanup.policy", "").find("compact") !=
+            std::string::npos;
     Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
-    log = {.log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
+    log = {
+        .log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
     if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
 
     verify_acknowledged(partition, now, log);
     compare_producers(node, partition, contents);
-    const bool was_copied_anew = is_cluster(state_.scenario) && state_.damage.affected_log(partition.topic_partition(), node);
-    if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew) compare(std::move(now));
+    const bool was_copied_anew = is_cluster(state_.scenario) &&
+                                 state_.damage.affected_log(partition.topic_partition(), node);
+    if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew)
+      compare(std::move(now));
     ++checks_;
   });
 }
@@ -133,12 +149,15 @@ void LogMonitor::check_producers(Broker& broker) {
     if (partition->being_cut() || partition->log().fenced()) continue;
     const std::int64_t end = partition->log_end_offset();
     Contents contents = read(*partition);
-    if (contents.whole && partition->log_end_offset() == end) compare_producers(broker.node_id(), *partition, contents);
+    if (contents.whole && partition->log_end_offset() == end)
+      compare_producers(broker.node_id(), *partition, contents);
   }
 }
 
-void LogMonitor::compare_producers(std::int32_t node, const Partition& partition, Contents& contents) {
-  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;  // With this setting, a producer may expire during the run.
+void LogMonitor::compare_producers(std::int32_t node, const Partition& partition,
+                                   Contents& contents) {
+  // With this setting, a producer may expire during the run.
+  if (state_.spec.cluster.config.contains("producer.id.expiration.ms")) return;
   state_.run.count(rule_sets::numbered_batches, contents.numbered.size());
   state_.report(checkers::check_producers({.node = node,
                                            .partition = partition.topic_partition(),
@@ -156,8 +175,8 @@ void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
     if (partition->name() != batch.partition) return;
     state_.run.count(rule_sets::refusals);
-    if (auto finding =
-            checkers::check_refusal(broker.node_id(), partition->topic_partition(), refused, remembered_by(*partition)))
+    if (auto finding = checkers::check_refusal(broker.node_id(), partition->topic_partition(),
+                                               refused, remembered_by(*partition)))
       state_.report({*std::move(finding)});
   });
 }
@@ -173,10 +192,13 @@ void LogMonitor::forget_taken_away(std::int32_t node) {
 
 // A single broker's log must have every acknowledged record. ClusterMonitor checks clusters,
 // because it knows which replicas must be complete.
-void LogMonitor::verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log) {
+void LogMonitor::verify_acknowledged(const Partition& partition,
+                                     const checkers::PartitionSnapshot& now, const Recovered& log) {
   if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
-  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;  // An older incarnation of the topic is about to be deleted.
-  std::vector<checkers::RecordAt> acknowledged = state_.acknowledged_in(partition.topic_partition());
+  // An older incarnation of the topic is about to be deleted.
+  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;
+  std::vector<checkers::RecordAt> acknowledged =
+      state_.acknowledged_in(partition.topic_partition());
   if (log.compacted) leave_out_removed(acknowledged, *log.compacted);
   state_.run.count(rule_sets::recovered_records, acknowledged.size());
   records_looked_up_ += acknowledged.size();
@@ -195,8 +217,8 @@ LogMonitor::Contents LogMonitor::read(Partition& partition) {
   std::int64_t offset = partition.log_start_offset();
   const std::int64_t end = partition.log_end_offset();
   while (offset < end) {
-    const Result<ReadResult> found =
-        partition.log().read(offset, {.upper_bound = end, .max_bytes = read_bytes, .min_one_batch = true});
+    const Result<ReadResult> found = partition.log().read(
+        offset, {.upper_bound = end, .max_bytes = read_bytes, .min_one_batch = true});
     if (!found || found->batches.empty()) return contents;
 
     for (const Slice& bytes : found->batches) {
@@ -206,8 +228,8 @@ LogMonitor::Contents LogMonitor::read(Partition& partition) {
         if (!batch) return contents;
         if (!*batch) break;
         contents.views.push_back(**batch);
-        contents.batches.push_back(
-            {(*batch)->base_offset(), (*batch)->last_offset(), (*batch)->partition_leader_epoch(), (*batch)->crc()});
+        contents.batches.push_back({(*batch)->base_offset(), (*batch)->last_offset(),
+                                    (*batch)->partition_leader_epoch(), (*batch)->crc()});
         if ((*batch)->has_producer_id()) contents.numbered.push_back(numbered(**batch));
         if (!add_records(**batch, contents.records)) return contents;
       }

@@ -35,9 +35,11 @@ class LogMonitor {
   /// Checks the marks. Does not suspend.
   void check(std::uint64_t incarnation, Broker& broker);
   /// Checks the marks of one partition. Does not suspend.
-  void check_one(std::int32_t node, std::uint64_t incarnation, const std::shared_ptr<Partition>& partition);
+  void check_one(std::int32_t node, std::uint64_t incarnation,
+                 const std::shared_ptr<Partition>& partition);
   /// Runs the full check. Suspends: reads all logs.
-  /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended meanwhile.
+  /// Requires: called on a fiber of the broker's node, before it serves: nothing is appended
+  /// meanwhile.
   void check_all(std::uint64_t incarnation, Broker& broker);
 
   /// Forgets the logs of a node that has lost its disk. They say nothing about its future logs.
@@ -79,7 +81,8 @@ class LogMonitor {
   void compare(checkers::PartitionSnapshot snapshot);
   static Contents read(Partition& partition);
   void compare_producers(std::int32_t node, const Partition& partition, Contents& contents);
-  void verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now, const Recovered& log);
+  void verify_acknowledged(const Partition& partition, const checkers::PartitionSnapshot& now,
+                           const Recovered& log);
 
   RunState& state_;
   struct Marks {

@@ -22,7 +22,8 @@ std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
   };
 
   add_settings(ConfigScope::broker, "");
-  for (const auto& [name, level] : image.features()) contents.emplace_back(metadata::FeatureRecord{name, level});
+  for (const auto& [name, level] : image.features())
+    contents.emplace_back(metadata::FeatureRecord{name, level});
   for (std::size_t index = 0; index < metadata::quota_kind_count; ++index) {
     const auto kind = static_cast<metadata::QuotaKind>(index);
     for (const auto& [entity, value] : image.quotas(kind))
@@ -48,7 +49,8 @@ std::uint64_t digest_of(const metadata::ClusterImage& image) {
 
 // Returns the digest that another process would have after restoring a snapshot of `image`.
 std::uint64_t restored_digest(const metadata::ClusterImage& image) {
-  const Result<std::vector<metadata::Record>> records = metadata::decode(metadata::encode(image.snapshot()));
+  const Result<std::vector<metadata::Record>> records =
+      metadata::decode(metadata::encode(image.snapshot()));
   if (!records) return 0;
   const Result<metadata::ClusterImage> restored = metadata::ClusterImage::from_snapshot(*records);
   return restored ? digest_of(*restored) : 0;
@@ -56,7 +58,8 @@ std::uint64_t restored_digest(const metadata::ClusterImage& image) {
 
 }  // namespace
 
-std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const RunningServer> servers) {
+std::vector<checkers::Finding> MetadataMonitor::check(Run& run,
+                                                      std::span<const RunningServer> servers) {
   std::vector<checkers::Finding> findings;
   std::size_t looked = 0;
   for (std::size_t i = 0; i < servers.size() && looked < images_per_look; ++i) {
@@ -65,7 +68,8 @@ std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const 
     const std::pair now{server.incarnation, image.applied()};
     if (std::exchange(seen_[server.name], now) == now) continue;
     // If a cluster's only broker restarts with an empty disk, it creates a new cluster.
-    if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id()) watch_ = {};
+    if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id())
+      watch_ = {};
     ++looked;
     std::vector<checkers::Finding> found = check_one(run, server.broker->node_id(), image);
     std::move(found.begin(), found.end(), std::back_inserter(findings));
@@ -76,8 +80,10 @@ std::vector<checkers::Finding> MetadataMonitor::check(Run& run, std::span<const 
 
 // Processes that have applied the same number of records must have the same metadata. So only the
 // first such image is checked in full, and the others are compared with it.
-std::vector<checkers::Finding> MetadataMonitor::check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image) {
-  const checkers::MetadataSnapshot now{.node = node, .applied = image.applied(), .digest = digest_of(image)};
+std::vector<checkers::Finding> MetadataMonitor::check_one(Run& run, std::int32_t node,
+                                                          const metadata::ClusterImage& image) {
+  const checkers::MetadataSnapshot now{
+      .node = node, .applied = image.applied(), .digest = digest_of(image)};
   run.count(watch_.knows(now.applied) ? rule_sets::image_copies : rule_sets::images);
   if (watch_.knows(now.applied)) return watch_.observe(now);
   watch_.observe(now);

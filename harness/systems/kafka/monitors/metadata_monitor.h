@@ -23,11 +23,13 @@ class MetadataMonitor {
   std::vector<checkers::Finding> check(Run& run, std::span<const RunningServer> servers);
 
  private:
-  std::vector<checkers::Finding> check_one(Run& run, std::int32_t node, const metadata::ClusterImage& image);
+  std::vector<checkers::Finding> check_one(Run& run, std::int32_t node,
+                                           const metadata::ClusterImage& image);
 
-  std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;  // The incarnation and the number of applied records of each server.
+  /// The incarnation and the number of applied records of each server.
+  std::map<std::string, std::pair<std::uint64_t, std::int64_t>> seen_;
   std::string cluster_id_;  // The id of the monitored cluster.
-  std::size_t first_ = 0;  // The server that the next check starts with.
+  std::size_t first_ = 0;   // The server that the next check starts with.
   checkers::MetadataWatch watch_;
 };
 

@@ -11,14 +11,18 @@ namespace {
 
 constexpr Duration sample_interval = 10ms;
 
-bool is_seen_inside(Measure measure) { return measure == Measure::replica_lag || measure == Measure::time_without_leader; }
+bool is_seen_inside(Measure measure) {
+  return measure == Measure::replica_lag || measure == Measure::time_without_leader;
+}
 
 // Returns the largest lag of any running replica. Returns nullopt if the leader that the metadata
 // name is not running or does not lead.
-std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition, std::span<const RunningServer> servers) {
+std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition,
+                                              std::span<const RunningServer> servers) {
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
-  const metadata::PartitionRecord* record = topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
+  const metadata::PartitionRecord* record =
+      topic == nullptr ? nullptr : image->partition(topic->id, partition.partition);
   if (record == nullptr) return std::nullopt;
   std::optional<std::int64_t> leader_end;
   std::int64_t least_end = MeasureSample::endless;
@@ -27,7 +31,8 @@ std::optional<std::int64_t> lag_behind_leader(const TopicPartition& partition, s
     const auto replica = server.broker->replicas().partition(topic->id, partition.partition);
     if (!replica) continue;
     least_end = std::min(least_end, (*replica)->log_end_offset());
-    if (server.broker->node_id() == record->leader && (*replica)->leads()) leader_end = (*replica)->log_end_offset();
+    if (server.broker->node_id() == record->leader && (*replica)->leads())
+      leader_end = (*replica)->log_end_offset();
   }
   return leader_end ? std::optional(*leader_end - least_end) : std::nullopt;
 }
@@ -39,10 +44,12 @@ void PropertyMonitor::start() {
   const Time began = state_.run.began();
   for (const Property& property : state_.spec.properties) {
     const Duration until = std::min(property.until.value_or(duration), duration);
-    watches_.push_back({&property, {began + property.from, began + until, began + duration, property.topics}});
+    watches_.push_back(
+        {&property, {began + property.from, began + until, began + duration, property.topics}});
   }
   for (Watch& watch : watches_) {
-    if (is_seen_inside(watch.property->measure)) state_.world.schedule(watch.span.from, [this, &watch] { sample(watch); });
+    if (is_seen_inside(watch.property->measure))
+      state_.world.schedule(watch.span.from, [this, &watch] { sample(watch); });
   }
 }
 
@@ -59,13 +66,15 @@ void PropertyMonitor::sample(Watch& watch) {
       watch.samples.push_back({now, now, *lag, partition});
     }
   }
-  if (now + sample_interval <= watch.span.until) state_.world.schedule(now + sample_interval, [this, &watch] { sample(watch); });
+  if (now + sample_interval <= watch.span.until)
+    state_.world.schedule(now + sample_interval, [this, &watch] { sample(watch); });
 }
 
 void PropertyMonitor::check(const OnSamples& on_samples) {
   for (Watch& watch : watches_) {
     const Measure measure = watch.property->measure;
-    if (!is_seen_inside(measure)) watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
+    if (!is_seen_inside(measure))
+      watch.samples = client_samples(measure, state_.recorder.history(), watch.span);
     if (on_samples) on_samples(*watch.property, watch.samples);
     state_.run.count(rule_sets::properties, watch.samples.size());
     std::optional<checkers::Finding> finding = check_samples(*watch.property, watch.samples);

@@ -1,8 +1,9 @@
 // RefusalMonitor: checks that a batch that follows a refused batch does not get
 // OUT_OF_ORDER_SEQUENCE_NUMBER.
 //
-// Our own client survives that error, so its history shows nothing. librdkafka raises its epoch, and may then write records
-// twice. The monitor reads only what the brokers respond, so it works with any client.
+// Our own client survives that error, so its history shows nothing. librdkafka raises its epoch,
+// and may then write records twice. The monitor reads only what the brokers respond, so it works
+// with any client.
 #pragma once
 
 #include <cstdint>
@@ -23,10 +24,12 @@ class RefusalMonitor {
   using Process = std::pair<std::int32_t, std::uint64_t>;
 
   void note(Process process, const BatchRefused& batch, Time now);
-  std::optional<checkers::Finding> check(Process process, Broker& broker, const BatchOutOfOrder& batch, Time now);
+  std::optional<checkers::Finding> check(Process process, Broker& broker,
+                                         const BatchOutOfOrder& batch, Time now);
 
  private:
-  using Stream = std::tuple<Process, std::string, std::int64_t, std::int16_t>;  // A process, a partition, a producer id and a producer epoch.
+  /// A process, a partition, a producer id and a producer epoch.
+  using Stream = std::tuple<Process, std::string, std::int64_t, std::int16_t>;
   struct Refusal {
     std::int32_t last_sequence = 0;
     Time at{};

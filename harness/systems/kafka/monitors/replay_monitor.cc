@@ -36,10 +36,13 @@ void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) 
   const auto [in_memory, in_log] = std::ranges::mismatch(held, logged);
   const std::string one = in_memory == held.end() ? "" : *in_memory;
   const std::string other = in_log == logged.end() ? "" : *in_log;
-  const auto differs_at = static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+  const auto differs_at =
+      static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
   checkers::Finding finding = checkers::finding_about(
-      checkers::anomaly::coordinator_differs, {}, "{} coordinates {} with \"{}\", where a replay of that log gives \"{}\"",
-      checkers::part::Node{node}, shard.partition().name(), gist_of(one, differs_at), gist_of(other, differs_at));
+      checkers::anomaly::coordinator_differs, {},
+      "{} coordinates {} with \"{}\", where a replay of that log gives \"{}\"",
+      checkers::part::Node{node}, shard.partition().name(), gist_of(one, differs_at),
+      gist_of(other, differs_at));
   finding.also_about = {shard.partition().topic_partition()};
   state.report({std::move(finding)});
 }
@@ -47,10 +50,12 @@ void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) 
 }  // namespace
 
 void check_coordinators(RunState& state, Broker& broker) {
-  for (const coordinator::Shards* shards : {&broker.groups().shards(), &broker.transactions().shards()}) {
+  for (const coordinator::Shards* shards :
+       {&broker.groups().shards(), &broker.transactions().shards()}) {
     const auto serving = shards->all();
     if (!serving) continue;
-    for (const std::shared_ptr<coordinator::Shard>& shard : *serving) check_shard(state, broker.node_id(), *shard);
+    for (const std::shared_ptr<coordinator::Shard>& shard : *serving)
+      check_shard(state, broker.node_id(), *shard);
   }
 }
 

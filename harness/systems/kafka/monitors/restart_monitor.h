@@ -33,7 +33,8 @@ class RestartMonitor {
 
   const RunState& state_;
   const bool checkers_;
-  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;  // The state of the logs when their process ended, keyed by node and partition.
+  /// The state of the logs when their process ended, keyed by node and partition.
+  std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;
 };
 
 }  // namespace faultline::harness

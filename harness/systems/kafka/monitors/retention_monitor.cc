@@ -13,7 +13,8 @@ namespace {
 std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
   if (broker == nullptr) return nullptr;
   const std::vector<std::shared_ptr<Partition>> all = broker->replicas().partitions();
-  const auto found = std::ranges::find_if(all, [&](const auto& one) { return one->log().directory() == directory; });
+  const auto found = std::ranges::find_if(
+      all, [&](const auto& one) { return one->log().directory() == directory; });
   return found == all.end() ? nullptr : *found;
 }
 
@@ -22,7 +23,8 @@ std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
 void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced) {
   if (traced.point == &trace_log_cleaned) ++compactions_;
   if (traced.point == &trace_disk_has_space) ++disks_freed_;
-  if (const auto decided = event_in<RetentionDecided>(traced)) check(LogName(node, decided->directory), broker, *decided);
+  if (const auto decided = event_in<RetentionDecided>(traced))
+    check(LogName(node, decided->directory), broker, *decided);
   if (const auto raised = event_in<LogStartRaised>(traced)) {
     const LogName log(node, raised->directory);
     count(log, raised->log_start, find(broker, log.second).get());
@@ -42,25 +44,29 @@ void RetentionMonitor::check(const LogName& log, Broker* broker, const Retention
   step.segment_start = decided.segment_start;
   step.high_watermark = partition == nullptr ? step.log_start : partition->high_watermark();
   step.bytes_left = decided.bytes_left;
-  step.retention_bytes =
-      std::stoll(std::string(state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
+  step.retention_bytes = std::stoll(std::string(
+      state_.topic_setting(name.topic, "retention.bytes", "log.retention.bytes", "-1")));
 
-  // The monitor does not know the ages of records. So retention by time may leave any size, and the other rules still hold.
+  // The monitor does not know the ages of records. So retention by time may leave any size, and the
+  // other rules still hold.
   const auto made = state_.made_topics.find(name.topic);
-  if (made != state_.made_topics.end() && made->second.contains("retention.ms")) step.retention_bytes = 0;
+  if (made != state_.made_topics.end() && made->second.contains("retention.ms"))
+    step.retention_bytes = 0;
 
   announced_[log] = step.log_start;
   std::vector<checkers::Finding> found = checkers::check_retention(step);
   const bool allowed = found.empty();
   state_.report(rule_sets::deletions, std::move(found));
 
-  const bool of_scenario = std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) { return topic.name == name.topic; });
+  const bool of_scenario = std::ranges::any_of(
+      state_.spec.topics, [&](const Topic& topic) { return topic.name == name.topic; });
   if (!allowed || !of_scenario) return;
   std::int64_t& deleted_below = state_.deleted_below[name];
   deleted_below = std::max(deleted_below, step.log_start);
 }
 
-void RetentionMonitor::count(const LogName& log, std::int64_t log_start, const Partition* partition) {
+void RetentionMonitor::count(const LogName& log, std::int64_t log_start,
+                             const Partition* partition) {
   const auto announced = announced_.find(log);
   if (announced != announced_.end() && announced->second == log_start) {
     announced_.erase(announced);

@@ -42,7 +42,8 @@ class RetentionMonitor {
   void count(const LogName& log, std::int64_t log_start, const Partition* partition);
 
   RunState& state_;
-  std::map<LogName, std::int64_t> announced_;  // The start offset that retention has announced for each log.
+  /// The start offset that retention has announced for each log.
+  std::map<LogName, std::int64_t> announced_;
   std::uint64_t deletions_ = 0;
   std::uint64_t started_over_ = 0;
   std::uint64_t compactions_ = 0;

@@ -44,14 +44,17 @@ Snapshot::Replica snapshot_of_replica(const metadata::PartitionRecord& record, s
 
 Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers) {
   Snapshot snapshot;
-  for (const RunningServer& server : servers) snapshot.servers.push_back(snapshot_of_server(server));
+  for (const RunningServer& server : servers)
+    snapshot.servers.push_back(snapshot_of_server(server));
   const metadata::ClusterImage* image = newest_image(servers);
   for (const Topic& stated : state.spec.topics) {
     const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(stated.name);
     if (topic == nullptr) continue;
     for (const metadata::PartitionRecord& record : topic->partitions) {
-      Snapshot::Partition partition{
-          to_string(TopicPartition{stated.name, record.partition}), record.leader, record.leader_epoch, {}};
+      Snapshot::Partition partition{to_string(TopicPartition{stated.name, record.partition}),
+                                    record.leader,
+                                    record.leader_epoch,
+                                    {}};
       for (const std::int32_t broker : record.replicas)
         partition.replicas.push_back(snapshot_of_replica(record, broker, servers));
       snapshot.partitions.push_back(std::move(partition));

@@ -20,7 +20,7 @@ struct Snapshot {
     bool votes = false;
     bool leads = false;  // Whether the server believes that it is the leader.
     std::int64_t term = 0;
-    std::int64_t last_term = 0;  // The last term in the server's log.
+    std::int64_t last_term = 0;    // The last term in the server's log.
     std::int64_t uncommitted = 0;  // entries
   };
   enum class Standing : std::uint8_t { in_sync, eligible, outside };
@@ -43,7 +43,8 @@ struct Snapshot {
   };
 
   std::vector<Server> servers;
-  std::vector<Partition> partitions;  // The partitions of the scenario's topics. The list is empty while no server is running.
+  /// The partitions of the scenario's topics. The list is empty while no server is running.
+  std::vector<Partition> partitions;
 };
 
 Snapshot snapshot_of(const RunState& state, std::span<const RunningServer> servers);

@@ -10,27 +10,32 @@ namespace {
 // A partition that is being moved counts as stable, because a script may have throttled the move to
 // inspect it.
 bool is_at_rest(const metadata::PartitionRecord& partition) {
-  return !partition.adding.empty() ||
-         (partition.isr.size() == partition.replicas.size() && partition.leader == partition.replicas.front());
+  return !partition.adding.empty() || (partition.isr.size() == partition.replicas.size() &&
+                                       partition.leader == partition.replicas.front());
 }
 
 }  // namespace
 
 Stability stability_of(const RunState& state, std::span<const RunningServer> servers) {
   Stability stability{.disturbances = state.run.faults_begun()};
-  if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty()) return stability;
+  if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty())
+    return stability;
   const metadata::ClusterImage& newest = *newest_image(servers);
-  stability.is_healthy = std::ranges::all_of(newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
+  stability.is_healthy = std::ranges::all_of(
+      newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
   stability.is_settled = stability.is_healthy;
   const raft::Core& first = servers.front().broker->quorum().core();
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
     stability.disturbances += server.incarnation + static_cast<std::uint64_t>(core.term().value());
-    const bool agrees = core.leader() && core.term() == first.term() && server.broker->image().applied() == newest.applied();
-    stability.is_settled = stability.is_settled && agrees && core.commit_index() == core.log().last().index;
+    const bool agrees = core.leader() && core.term() == first.term() &&
+                        server.broker->image().applied() == newest.applied();
+    stability.is_settled =
+        stability.is_settled && agrees && core.commit_index() == core.log().last().index;
   }
   for (const auto& [id, topic] : newest.topics())
-    stability.is_settled = stability.is_settled && std::ranges::all_of(topic.partitions, is_at_rest);
+    stability.is_settled =
+        stability.is_settled && std::ranges::all_of(topic.partitions, is_at_rest);
   return stability;
 }
 

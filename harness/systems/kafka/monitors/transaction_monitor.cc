@@ -19,14 +19,15 @@ struct TransactionSight {
     for (const auto& [id, entry] : shard.machine<transaction::TransactionMachine>().entries()) {
       const transaction::Transaction& known = entry.transaction;
       if (known.state != transaction::State::ongoing && !known.is_prepared()) continue;
-      coordinated.push_back(
-          {id, known.producer.id, known.started_ms, known.timeout_ms * 1ms, known.is_prepared(), known.partitions});
+      coordinated.push_back({id, known.producer.id, known.started_ms, known.timeout_ms * 1ms,
+                             known.is_prepared(), known.partitions});
     }
   }
 
   void add_open(const Partition& partition) {
     for (const auto& [id, entry] : partition.log().producers().entries()) {
-      if (entry.transaction_start) open.push_back({partition.topic_partition(), id, *entry.transaction_start});
+      if (entry.transaction_start)
+        open.push_back({partition.topic_partition(), id, *entry.transaction_start});
     }
   }
 
@@ -38,7 +39,8 @@ struct TransactionSight {
       if (!partition || !(*partition)->check_leader_epoch(record.leader_epoch)) break;
       whole = whole && record.isr.size() == record.replicas.size();
       if (topic.name != metadata::transactions_topic) return add_open(**partition);
-      if (const auto shard = server.broker->transactions().shards().of_partition(record.partition)) add_shard(**shard);
+      if (const auto shard = server.broker->transactions().shards().of_partition(record.partition))
+        add_shard(**shard);
       return;
     }
     whole = false;
@@ -47,27 +49,36 @@ struct TransactionSight {
 
 // A log that may lose acknowledged records may lose a marker.
 bool keeps_markers(const RunState& state, const std::string& topic) {
-  return disks_keep_promises(state.scenario) && state.syncs(topic) && !state.allows_unclean_election(topic);
+  return disks_keep_promises(state.scenario) && state.syncs(topic) &&
+         !state.allows_unclean_election(topic);
 }
 
 }  // namespace
 
-void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers, bool is_stable) {
+void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers,
+                               bool is_stable) {
   const metadata::ClusterImage* image = newest_image(servers);
-  const metadata::TopicImage* coordinating = image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
-  if (coordinating == nullptr || image->applied() < applied_) return watch_.observe_failure_reason();
+  const metadata::TopicImage* coordinating =
+      image == nullptr ? nullptr : image->topic(metadata::transactions_topic);
+  if (coordinating == nullptr || image->applied() < applied_)
+    return watch_.observe_failure_reason();
   applied_ = image->applied();
   TransactionSight sight;
   for (const auto& [id, topic] : image->topics()) {
-    for (const metadata::PartitionRecord& record : topic.partitions) sight.add_partition(servers, topic, record);
+    for (const metadata::PartitionRecord& record : topic.partitions)
+      sight.add_partition(servers, topic, record);
   }
   if (sight.shards < coordinating->partitions.size()) return watch_.observe_failure_reason();
-  std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) { return !keeps_markers(state, open.partition.topic); });
+  std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) {
+    return !keeps_markers(state, open.partition.topic);
+  });
   if (keeps_markers(state, coordinating->name))
-    state.report(rule_sets::open_transactions, checkers::check_open_transactions(sight.open, sight.coordinated),
+    state.report(rule_sets::open_transactions,
+                 checkers::check_open_transactions(sight.open, sight.coordinated),
                  sight.open.size());
   if (!is_stable || !sight.whole) return watch_.observe_failure_reason();
-  state.report(rule_sets::stable_transactions, watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());
+  state.report(rule_sets::stable_transactions,
+               watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());
 }
 
 }  // namespace faultline::harness

@@ -1,4 +1,5 @@
-// Shows the transactions of all coordinators and all leaders to checkers/invariants/transaction_watch.h, ten times a second.
+// Shows the transactions of all coordinators and all leaders to
+// checkers/invariants/transaction_watch.h, ten times a second.
 #pragma once
 
 #include <cstdint>

@@ -12,12 +12,16 @@ class CheckedCluster final : public harness::KafkaSystem {
 
   // Most predicates are false for a run in which no client achieved anything. This is a different
   // failure, which the shrinker recognizes because the first finding is "vacuous".
-  harness::RunResult run(const harness::SampledScenario& sampled, const harness::RunOptions& options) const override {
+  harness::RunResult run(const harness::SampledScenario& sampled,
+                         const harness::RunOptions& options) const override {
     harness::RunResult result = KafkaSystem::run(sampled, options);
     std::optional<checkers::Finding> finding = finding_of([&] { return predicate_(result); });
-    std::erase_if(result.findings, [&](const auto& other) { return !finding || other.anomaly != checkers::anomaly::vacuous; });
+    std::erase_if(result.findings, [&](const auto& other) {
+      return !finding || other.anomaly != checkers::anomaly::vacuous;
+    });
     result.counts.clear();
-    result.outcome = finding ? harness::RunResult::Outcome::safety : harness::RunResult::Outcome::valid;
+    result.outcome =
+        finding ? harness::RunResult::Outcome::safety : harness::RunResult::Outcome::valid;
     if (!finding) return result;
     result.counts.push_back({finding->anomaly, true, 1});
     result.findings.push_back(*std::move(finding));
@@ -33,15 +37,16 @@ class CheckedCluster final : public harness::KafkaSystem {
 
 }  // namespace
 
-CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
-                           const CheckOptions& options) {
+CheckResult check_property(const Given& given, harness::SeedRange seeds,
+                           const ClusterPredicate& predicate, const CheckOptions& options) {
   return check_runs(CheckedCluster(predicate), harness::kafka_system(), given, seeds, options);
 }
 
 PredicateResult keeps_all_rules(const harness::RunResult& run) {
   if (run.findings.empty()) return true;
   const checkers::Finding& first = run.findings.front();
-  return {first.anomaly + "/" + first.variant, first.anomaly + ": " + to_text(first.sentence, run.history.names)};
+  return {first.anomaly + "/" + first.variant,
+          first.anomaly + ": " + to_text(first.sentence, run.history.names)};
 }
 
 }  // namespace faultline::property

@@ -1,6 +1,7 @@
 // check_property() for a Kafka cluster (harness/property/check.h).
 //
-//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return run.log.count("duplicate") == 0; }));
+//   REQUIRE(check_property(scenario, {1, 100}, [](const harness::RunResult& run) { return
+//   run.log.count("duplicate") == 0; }));
 #pragma once
 
 #include "harness/property/check.h"
@@ -12,8 +13,8 @@ namespace faultline::property {
 using ClusterPredicate = std::function<PredicateResult(const harness::RunResult& run)>;
 
 /// Only the predicate decides: a broken rule is no failure by itself.
-CheckResult check_property(const Given& given, harness::SeedRange seeds, const ClusterPredicate& predicate,
-                           const CheckOptions& options = {});
+CheckResult check_property(const Given& given, harness::SeedRange seeds,
+                           const ClusterPredicate& predicate, const CheckOptions& options = {});
 
 /// The predicate of `faultline run`: no rule and no [[property]] is violated.
 PredicateResult keeps_all_rules(const harness::RunResult& run);

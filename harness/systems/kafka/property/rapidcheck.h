@@ -1,7 +1,8 @@
 // Scenarios for RapidCheck. They are sampled from a seed in the usual way, shrink by the steps of
 // `faultline shrink`, and print as files.
 //
-//   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario, 1).log.count("lost-write") ==
+//   rc::check([](const harness::Scenario& scenario) { RC_ASSERT(harness::run_scenario(scenario,
+//   1).log.count("lost-write") ==
 // 0u); });
 //
 // Header only: the library does not depend on RapidCheck, a test that includes this does.
@@ -18,7 +19,9 @@
 
 namespace faultline::harness {
 
-inline void showValue(const Scenario& scenario, std::ostream& out) { out << write_scenario(scenario); }
+inline void showValue(const Scenario& scenario, std::ostream& out) {
+  out << write_scenario(scenario);
+}
 
 }  // namespace faultline::harness
 
@@ -26,18 +29,21 @@ namespace faultline::property {
 
 /// Generates explicit scenarios by sampling the scenario `text` with random seeds.
 inline rc::Gen<harness::Scenario> scenarios_of(std::string_view text) {
-  return [family = harness::read_scenario(harness::kafka_system(), text, "property")](rc::Random random, int) {
-    if (!family.problems.empty()) throw rc::GenerationFailure(to_string(family.problems.front(), "scenario"));
-    return rc::shrinkable::shrinkRecur(harness::sample(family.scenario, random.next()).scenario,
-                                       [](const harness::Scenario& scenario) {
-                                         std::vector<harness::Scenario> smaller = harness::one_step_smaller(scenario);
-                                         // Without its last producer a run proves nothing, which breaks most properties for
-                                         // another reason.
-                                         std::erase_if(smaller, [&](const harness::Scenario& one) {
-                                           return spec_of(one).producers.empty() && !spec_of(scenario).producers.empty();
-                                         });
-                                         return rc::seq::fromContainer(std::move(smaller));
-                                       });
+  return [family = harness::read_scenario(harness::kafka_system(), text, "property")](
+             rc::Random random, int) {
+    if (!family.problems.empty())
+      throw rc::GenerationFailure(to_string(family.problems.front(), "scenario"));
+    return rc::shrinkable::shrinkRecur(
+        harness::sample(family.scenario, random.next()).scenario,
+        [](const harness::Scenario& scenario) {
+          std::vector<harness::Scenario> smaller = harness::one_step_smaller(scenario);
+          // Without its last producer a run proves nothing, which
+          // breaks most properties for another reason.
+          std::erase_if(smaller, [&](const harness::Scenario& one) {
+            return spec_of(one).producers.empty() && !spec_of(scenario).producers.empty();
+          });
+          return rc::seq::fromContainer(std::move(smaller));
+        });
   };
 }
 

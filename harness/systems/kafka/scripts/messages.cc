@@ -16,30 +16,37 @@ using codec::WireKind;
 using codec::WireType;
 using script::Value;
 
-void* address_in(const void* object, std::size_t offset) { return const_cast<char*>(static_cast<const char*>(object)) + offset; }
+void* address_in(const void* object, std::size_t offset) {
+  return const_cast<char*>(static_cast<const char*>(object)) + offset;
+}
 
 Result<const codec::Field*> field_named(const WireType& type, std::string_view name) {
-  const auto found = std::ranges::find_if(type.fields, [&](const codec::Field& field) { return field.name == name; });
-  if (found == type.fields.end()) return Error(Errc::malformed, "there is no field '" + std::string(name) + "'");
+  const auto found = std::ranges::find_if(
+      type.fields, [&](const codec::Field& field) { return field.name == name; });
+  if (found == type.fields.end())
+    return Error(Errc::malformed, "there is no field '" + std::string(name) + "'");
   return &*found;
 }
 
 // Each letter of `keys` is a record.
 Result<Slice> scripted_batch(const Value& batch, std::int64_t now_ms) {
-  const std::vector<Value> times = batch.find("times") != nullptr ? batch.find("times")->as_list() : std::vector<Value>();
+  const std::vector<Value> times =
+      batch.find("times") != nullptr ? batch.find("times")->as_list() : std::vector<Value>();
   std::vector<client::ProducerRecord> records;
   for (const char key : batch.text_of("keys")) {
     const std::size_t index = records.size();
     client::ProducerRecord& record = records.emplace_back();
     if (key != '_') record.key = Slice::copy_of(std::string(1, key));
-    record.value = Slice::copy_of(std::string(static_cast<std::size_t>(batch.number_of("bytes", 8)), '.'));
-    record.timestamp_ms = index < times.size() ? integer_value<std::int64_t>(times[index].text).value_or(-1) : now_ms;
+    record.value =
+        Slice::copy_of(std::string(static_cast<std::size_t>(batch.number_of("bytes", 8)), '.'));
+    record.timestamp_ms =
+        index < times.size() ? integer_value<std::int64_t>(times[index].text).value_or(-1) : now_ms;
   }
   const client::BatchNumber number{batch.number_of("producer_id", protocol::no_producer_id),
                                    static_cast<std::int16_t>(batch.number_of("epoch", -1)),
                                    static_cast<std::int32_t>(batch.number_of("sequence", -1))};
-  return client::encode_batch(records, static_cast<protocol::Codec>(batch.number_of("codec", 0)), number,
-                              batch.text_of("transactional") == "true");
+  return client::encode_batch(records, static_cast<protocol::Codec>(batch.number_of("codec", 0)),
+                              number, batch.text_of("transactional") == "true");
 }
 
 template <class T>
@@ -61,13 +68,17 @@ Result<> fill_in(void* object, const WireType& type, const Value& value, std::in
     case WireKind::float64: return store_number<double>(object, value);
     case WireKind::uuid: *static_cast<Uuid*>(object) = TRY(parse_uuid(value.text)); break;
     case WireKind::string: *static_cast<std::string*>(object) = value.text; break;
-    case WireKind::blob: static_cast<Blob*>(object)->assign(value.text.begin(), value.text.end()); break;
+    case WireKind::blob:
+      static_cast<Blob*>(object)->assign(value.text.begin(), value.text.end());
+      break;
     case WireKind::records:
-      *static_cast<codec::Records*>(object) =
-          value.kind == Value::Kind::record ? TRY(scripted_batch(value, now_ms)) : Slice::copy_of(value.text);
+      *static_cast<codec::Records*>(object) = value.kind == Value::Kind::record
+                                                  ? TRY(scripted_batch(value, now_ms))
+                                                  : Slice::copy_of(value.text);
       break;
     case WireKind::optional:
-      if (value.kind != Value::Kind::null) return fill_in(type.assign(object, 1), *type.element, value, now_ms);
+      if (value.kind != Value::Kind::null)
+        return fill_in(type.assign(object, 1), *type.element, value, now_ms);
       type.assign(object, 0);
       break;
     case WireKind::array: {
@@ -98,7 +109,8 @@ std::string keys_in(const codec::Records& records) {
   return keys;
 }
 
-Value value_at(const void* object, const WireType& type, protocol::Version version, std::set<std::string>& errors) {
+Value value_at(const void* object, const WireType& type, protocol::Version version,
+               std::set<std::string>& errors) {
   Value value{Value::Kind::text};
   switch (type.kind) {
     case WireKind::string: return Value::of(*static_cast<const std::string*>(object));
@@ -106,20 +118,23 @@ Value value_at(const void* object, const WireType& type, protocol::Version versi
     case WireKind::records: return Value::of(keys_in(*static_cast<const codec::Records*>(object)));
     case WireKind::optional: {
       const auto [present, count] = type.elements(object);
-      return count == 0 ? Value{Value::Kind::null} : value_at(present, *type.element, version, errors);
+      return count == 0 ? Value{Value::Kind::null}
+                        : value_at(present, *type.element, version, errors);
     }
     case WireKind::array: {
       value.kind = Value::Kind::list;
       const auto [first, count] = type.elements(object);
       for (std::size_t i = 0; i < count; ++i)
-        value.items.push_back(value_at(address_in(first, i * type.element->size), *type.element, version, errors));
+        value.items.push_back(
+            value_at(address_in(first, i * type.element->size), *type.element, version, errors));
       return value;
     }
     case WireKind::structure:
       value.kind = Value::Kind::record;
       for (const codec::Field& field : type.fields) {
         if (!field.exists(version)) continue;
-        value.add(field.name, value_at(address_in(object, field.offset), *field.type, version, errors));
+        value.add(field.name,
+                  value_at(address_in(object, field.offset), *field.type, version, errors));
         const Value& added = value.items.back();
         if (added.name.ends_with("error_code") && added.text != "NONE") errors.insert(added.text);
       }
@@ -139,25 +154,30 @@ Result<> narrow_versions(VersionRange& range, const Value& value, const WireType
     const codec::Field* const field = is_record ? TRY(field_named(type, item.name)) : nullptr;
     TRY(narrow_versions(range, item, is_record ? *field->type : type));
     if (!is_record) continue;
-    range.low = std::max({range.low, field->since, item.kind == Value::Kind::null ? field->nullable_since : range.low});
+    range.low = std::max({range.low, field->since,
+                          item.kind == Value::Kind::null ? field->nullable_since : range.low});
     range.high = std::min(range.high, field->until);
   }
   return {};
 }
 
-Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind, const Value& request, std::int64_t now_ms) {
+Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind,
+                                                const Value& request, std::int64_t now_ms) {
   protocol::AnyMessage::Object message = kind.make();
   if (const Result<const codec::Field*> timeout = field_named(kind.type, "timeout_ms"))
-    TRY(fill_in(address_in(message.get(), (*timeout)->offset), *(*timeout)->type, Value::of("1000"), now_ms));
+    TRY(fill_in(address_in(message.get(), (*timeout)->offset), *(*timeout)->type, Value::of("1000"),
+                now_ms));
   TRY(fill_in(message.get(), kind.type, request, now_ms));
   return message;
 }
 
-Value value_of(const protocol::AnyMessage& kind, const protocol::AnyMessage::Object& response, protocol::Version version) {
+Value value_of(const protocol::AnyMessage& kind, const protocol::AnyMessage::Object& response,
+               protocol::Version version) {
   std::set<std::string> errors;
   Value value = value_at(response.get(), kind.type, version, errors);
   value.add("errors", Value::list_of({errors.begin(), errors.end()}));
-  std::ranges::rotate(value.items, value.items.end() - 1);  // Move the errors to the front, because a finding shows only the beginning of a long response.
+  // Move the errors to the front, because a finding shows only the beginning of a long response.
+  std::ranges::rotate(value.items, value.items.end() - 1);
   return value;
 }
 

@@ -12,16 +12,19 @@ struct VersionRange {
   protocol::Version high = 0;
 };
 
-/// Narrows `range` to the versions that have all fields of a request or a pattern. Errors: malformed (there is no such field).
-Result<> narrow_versions(VersionRange& range, const script::Value& value, const codec::WireType& type);
+/// Narrows `range` to the versions that have all fields of a request or a pattern. Errors:
+/// malformed (there is no such field).
+Result<> narrow_versions(VersionRange& range, const script::Value& value,
+                         const codec::WireType& type);
 
 /// `records` are one batch: {keys=abc producer_id=1 ...}. `now_ms` is its default timestamp.
 /// Requires: narrow_versions() has accepted `request`. Errors: malformed.
-Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind, const script::Value& request,
-                                                std::int64_t now_ms);
+Result<protocol::AnyMessage::Object> message_of(const protocol::AnyMessage& kind,
+                                                const script::Value& request, std::int64_t now_ms);
 
 /// Converts a response to a script value. Each `records` field becomes a list of record keys. An
 /// added field, `errors`, lists the distinct error codes in the response.
-script::Value value_of(const protocol::AnyMessage& kind, const protocol::AnyMessage::Object& response, protocol::Version version);
+script::Value value_of(const protocol::AnyMessage& kind,
+                       const protocol::AnyMessage::Object& response, protocol::Version version);
 
 }  // namespace faultline::harness

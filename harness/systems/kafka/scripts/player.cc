@@ -23,19 +23,25 @@ constexpr Duration step_time_max = 3s;
 constexpr Duration step_repeated_after = 25ms;
 // These lists route requests by name. A request that is not listed goes to any broker.
 constexpr std::string_view for_group_coordinator =
-    " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup DescribeGroups ListGroups"
+    " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat "
+    "LeaveGroup DescribeGroups ListGroups"
     " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ";
 constexpr std::string_view for_transaction_coordinator =
-    " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions ListTransactions ";
+    " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions "
+    "ListTransactions ";
 constexpr std::string_view for_leader =
-    " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers WriteTxnMarkers DescribeLogDirs ";
+    " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers "
+    "WriteTxnMarkers DescribeLogDirs ";
 // A stable cluster returns these errors while it is still carrying out an earlier step. The request
 // has had no effect.
 constexpr std::string_view errors_of_delay =
-    " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
+    " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR "
+    "CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
     " OFFSET_NOT_AVAILABLE LEADER_NOT_AVAILABLE REBALANCE_IN_PROGRESS ";
 
-bool is_listed(std::string_view list, const std::string& word) { return list.find(" " + word + " ") != std::string_view::npos; }
+bool is_listed(std::string_view list, const std::string& word) {
+  return list.find(" " + word + " ") != std::string_view::npos;
+}
 
 // Removes an option of the player from a request.
 std::string take_option(Value& request, std::string_view option) {
@@ -46,15 +52,18 @@ std::string take_option(Value& request, std::string_view option) {
 
 class Player {
  public:
-  Player(Env& env, ConformanceTest& test, std::span<const std::string> named, const client::ConnectionConfig& config)
+  Player(Env& env, ConformanceTest& test, std::span<const std::string> named,
+         const client::ConnectionConfig& config)
       : env_(env),
         config_(config),
         test_(test),
         state_(test.state),
         script_(script::Test::sample(kafka_scripts(), named, test.random)),
         tasks_(env.tasks) {
-    for (const std::string& name : broker_names(state_.scenario)) brokers_.push_back(server_id(name));
-    std::ranges::rotate(brokers_, brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
+    for (const std::string& name : broker_names(state_.scenario))
+      brokers_.push_back(server_id(name));
+    std::ranges::rotate(brokers_,
+                        brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
     script_.variables = {{"name", test.name}, {"now", std::to_string(now_ms())}};
     for (std::size_t i = 0; i < std::min<std::size_t>(brokers_.size(), 3); ++i)
       script_.variables[std::array{"first", "second", "third"}[i]] = std::to_string(brokers_[i]);
@@ -73,19 +82,22 @@ class Player {
 
   ClientResult<> perform(const Step& step) {
     if (step.verb == "requires")
-      return std::ranges::all_of(step.request.items, [this](const Value& one) { return has(one); }) ? ClientResult<>()
-                                                                                                    : Error(Errc::cancelled);
+      return std::ranges::all_of(step.request.items, [this](const Value& one) { return has(one); })
+                 ? ClientResult<>()
+                 : Error(Errc::cancelled);
     if (step.verb == "wait") {
       TRY(sleep_until(after(env_.clock.now(), step.request.number_of("ms", 0) * 1ms)));
     } else if (step.verb == "volatile" || step.verb == "durable") {
-      volatile_since_ = step.verb == "volatile" ? std::optional(TRY(await_stability())) : std::nullopt;
+      volatile_since_ =
+          step.verb == "volatile" ? std::optional(TRY(await_stability())) : std::nullopt;
     } else if (step.verb == "connect") {
       connections_.clear();
       sender_ = Sender::unauthenticated;
     } else if (step.verb == "needs" || step.verb == "with") {
       return perform_as_user(step);
     } else {
-      if (sender_ != Sender::unauthenticated && test_.random.chance({1, 12})) TRY(test_.pause(400ms));
+      if (sender_ != Sender::unauthenticated && test_.random.chance({1, 12}))
+        TRY(test_.pause(400ms));
       return exchange(step);
     }
     return {};
@@ -96,23 +108,27 @@ class Player {
     if (condition.name == "brokers") return condition.text == std::to_string(brokers_.size());
     const std::string key = condition.text.substr(0, condition.text.find(':'));
     const auto stated = state_.spec.cluster.config.find(key);
-    return stated != state_.spec.cluster.config.end() && key + ":" + stated->second.text == condition.text;
+    return stated != state_.spec.cluster.config.end() &&
+           key + ":" + stated->second.text == condition.text;
   }
 
   // --- rights ---
 
   ClientResult<> perform_as_user(const Step& prefix) {
     const Step step = TRY(script_.next()).value();
-    if (state_.security == nullptr) return prefix.verb == "needs" ? perform(step) : ClientResult<>();
+    if (state_.security == nullptr)
+      return prefix.verb == "needs" ? perform(step) : ClientResult<>();
     std::vector<ScriptedRight> rights;
-    for (const Value& right : prefix.request.items) rights.push_back(TRY(ScriptedRight::parse(right.text, test_.name)));
+    for (const Value& right : prefix.request.items)
+      rights.push_back(TRY(ScriptedRight::parse(right.text, test_.name)));
     sender_ = Sender::own_user;
     if (prefix.verb == "needs") {
       const ScriptedRight& withheld = rights[test_.random.below(rights.size())];
       TRY(grant(sample_acls(rights, &withheld, test_.name, test_.random)));
       TRY(exchange(step, TRY(script::parse_fields("errors=" + std::string(withheld.denial())))));
     }
-    TRY(grant(prefix.verb == "needs" ? sample_acls(rights, nullptr, test_.name, test_.random) : exact_acls(rights, test_.name)));
+    TRY(grant(prefix.verb == "needs" ? sample_acls(rights, nullptr, test_.name, test_.random)
+                                     : exact_acls(rights, test_.name)));
     TRY(exchange(step));
     sender_ = Sender::super_user;
     return {};
@@ -121,8 +137,10 @@ class Player {
   ClientResult<> grant(const std::vector<acl::Binding>& bindings) {
     const Stability before = TRY(await_stability());
     if (own_user_ == nullptr) {
-      const auto mechanism = test_.random.chance({1, 2}) ? sasl::Mechanism::scram_sha_256 : sasl::Mechanism::scram_sha_512;
-      TRY(client::UserAdmin(test_.admin, env_.secrets).set_password({test_.name, mechanism}, "secret", deadline()));
+      const auto mechanism = test_.random.chance({1, 2}) ? sasl::Mechanism::scram_sha_256
+                                                         : sasl::Mechanism::scram_sha_512;
+      TRY(client::UserAdmin(test_.admin, env_.secrets)
+              .set_password({test_.name, mechanism}, "secret", deadline()));
       own_user_ = std::make_shared<client::ClientSecurity>(*config_.security);
       own_user_->user = test_.name;
       own_user_->password = "secret";
@@ -131,7 +149,8 @@ class Player {
     }
     TRY(test_.admin.delete_acls({{.principal = "User:" + test_.name}}, deadline()));
     if (!bindings.empty()) TRY(test_.admin.create_acls(bindings, deadline()));
-    return was_disturbed(before) ? Error(Errc::cancelled) : ClientResult<>();  // After a disturbance, a request may have been sent twice.
+    // After a disturbance, a request may have been sent twice.
+    return was_disturbed(before) ? Error(Errc::cancelled) : ClientResult<>();
   }
 
   // --- one step ---
@@ -153,14 +172,16 @@ class Player {
   // A stable cluster needs only a few round trips and syncs. It does not wait for any timer.
   Duration prompt_time() const {
     const Scenario& scenario = state_.scenario;
-    return 50ms + 30 * (scenario.network.latency.high + scenario.disk.write_latency.high + scenario.disk.sync_latency.high);
+    return 50ms + 30 * (scenario.network.latency.high + scenario.disk.write_latency.high +
+                        scenario.disk.sync_latency.high);
   }
 
   /// If `instead` is set, it replaces the step's own pattern.
   ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
     Step step = written;
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
-    if (api == protocol::apis.end()) return Error(Errc::malformed, step.location + ": there is no request " + step.verb);
+    if (api == protocol::apis.end())
+      return Error(Errc::malformed, step.location + ": there is no request " + step.verb);
 
     const std::string at = take_option(step.request, "at");
     const Result<protocol::Version> version = sample_version(*api, step);
@@ -175,19 +196,25 @@ class Player {
       const ClientResult<Value> response = call(api->key, *version, step, at, sent);
       if (!response && response.error().transport == Errc::malformed) return response.error();
 
-      got = "in version " + std::to_string(*version) + " " + (response ? to_string(*response) : to_string(response.error()));
+      got = "in version " + std::to_string(*version) + " " +
+            (response ? to_string(*response) : to_string(response.error()));
       const bool is_late = !step.is_awaited && env_.clock.now() - sent > prompt_time();
       if (response && script_.accepts(step, *response)) {
         state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
         if (!is_late || was_disturbed(before)) return {};
-        got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) + " ms, in a stable cluster";
+        got = "that only after " + std::to_string((env_.clock.now() - sent) / 1ms) +
+              " ms, in a stable cluster";
         break;
       }
 
-      const auto is_delay = [](const Value& error) { return is_listed(errors_of_delay, error.text); };
-      const bool was_not_sent = !response && response.error().definite && response.error().retriable();
+      const auto is_delay = [](const Value& error) {
+        return is_listed(errors_of_delay, error.text);
+      };
+      const bool was_not_sent =
+          !response && response.error().definite && response.error().retriable();
       if (was_disturbed(before)) return Error(Errc::cancelled);
-      if (!step.is_awaited && !was_not_sent && !(response && std::ranges::any_of(response->find("errors")->items, is_delay)))
+      if (!step.is_awaited && !was_not_sent &&
+          !(response && std::ranges::any_of(response->find("errors")->items, is_delay)))
         break;
       TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
     }
@@ -201,27 +228,33 @@ class Player {
   Result<protocol::Version> sample_version(const protocol::ApiInfo& api, Step& step) {
     VersionRange range{api.min_version, api.max_version};
     if (const std::string stated = take_option(step.request, "versions"); !stated.empty()) {
-      range.low = integer_value<protocol::Version>(stated.substr(0, stated.find('-'))).value_or(range.low);
-      range.high = integer_value<protocol::Version>(stated.substr(stated.find('-') + 1)).value_or(range.high);
+      range.low =
+          integer_value<protocol::Version>(stated.substr(0, stated.find('-'))).value_or(range.low);
+      range.high = integer_value<protocol::Version>(stated.substr(stated.find('-') + 1))
+                       .value_or(range.high);
     }
     TRY(narrow_versions(range, step.request, protocol::request_of(api.key).type));
     TRY(narrow_versions(range, step.pattern, protocol::response_of(api.key).type));
     if (range.low > range.high) return Error(Errc::malformed, "no version has all of these fields");
-    return static_cast<protocol::Version>(test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
+    return static_cast<protocol::Version>(
+        test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
   }
 
   // If a step is expected to succeed, the monitors check the test's topic against the settings in
   // that step.
   void note_settings(const Step& step) {
-    const Value* const named = step.request.find(step.verb == "CreateTopics" ? "topics" : "resources");
-    if (named == nullptr || step.pattern.find("errors")->kind != Value::Kind::list || !step.pattern.find("errors")->items.empty())
+    const Value* const named =
+        step.request.find(step.verb == "CreateTopics" ? "topics" : "resources");
+    if (named == nullptr || step.pattern.find("errors")->kind != Value::Kind::list ||
+        !step.pattern.find("errors")->items.empty())
       return;
     for (const Value& topic : named->as_list()) {
       if (topic.text_of("name", topic.text_of("resource_name")) != test_.name) continue;
       auto& settings = state_.made_topics[test_.name];
       if (topic.find("configs") == nullptr) continue;
       for (const Value& config : topic.find("configs")->as_list()) {
-        if (config.number_of("config_operation", 0) == 0) settings[config.text_of("name")] = config.text_of("value");
+        if (config.number_of("config_operation", 0) == 0)
+          settings[config.text_of("name")] = config.text_of("value");
       }
     }
   }
@@ -233,11 +266,13 @@ class Player {
     if (sender_ == Sender::unauthenticated) return brokers_.front();
     const bool is_of_group = is_listed(for_group_coordinator, request);
     if (is_of_group || is_listed(for_transaction_coordinator, request)) {
-      const auto kind = is_of_group ? client::CoordinatorKind::group : client::CoordinatorKind::transaction;
+      const auto kind =
+          is_of_group ? client::CoordinatorKind::group : client::CoordinatorKind::transaction;
       return client::Coordinator(test_.cluster, kind, test_.name).find(deadline());
     }
     if (is_listed(for_leader, request) && state_.made_topics.contains(test_.name)) {
-      const ClientResult<client::TopicMetadata> topic = test_.admin.describe_topic(test_.name, deadline());
+      const ClientResult<client::TopicMetadata> topic =
+          test_.admin.describe_topic(test_.name, deadline());
       if (topic) return topic->partitions.at(0).leader;
     }
     return brokers_[test_.random.below(brokers_.size())];
@@ -248,25 +283,30 @@ class Player {
     if (kept != nullptr && kept->usable()) return kept.get();
     client::ConnectionConfig config = config_;
     config.request_timeout = step_time_max;
-    if (config_.security != nullptr) TRY(config_.security->tls_context(env_));  // Create the TLS context now, so that copies of the security settings share it.
+    // Create the TLS context now, so that copies of the security settings share it.
+    if (config_.security != nullptr) TRY(config_.security->tls_context(env_));
     if (sender_ == Sender::own_user) config.security = own_user_;
     if (sender_ == Sender::unauthenticated) {
       const auto tls_only = std::make_shared<client::ClientSecurity>(*config_.security);
       tls_only->protocol = protocol::SecurityProtocol::ssl;
       config.security = tls_only;
     }
-    kept = TRY(client::Connection::open(env_, tasks_, {"broker-" + std::to_string(broker), broker_port}, config, deadline()));
+    kept = TRY(client::Connection::open(
+        env_, tasks_, {"broker-" + std::to_string(broker), broker_port}, config, deadline()));
     return kept.get();
   }
 
-  ClientResult<Value> call(protocol::ApiKey api, protocol::Version version, const Step& step, const std::string& at, Time& sent) {
-    if (const std::uint64_t count = state_.stability().disturbances; std::exchange(disturbances_, count) != count)
+  ClientResult<Value> call(protocol::ApiKey api, protocol::Version version, const Step& step,
+                           const std::string& at, Time& sent) {
+    if (const std::uint64_t count = state_.stability().disturbances;
+        std::exchange(disturbances_, count) != count)
       connections_.clear();
     client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));
     const protocol::AnyMessage& request = protocol::request_of(api);
     const protocol::AnyMessage::Object message = TRY(message_of(request, step.request, now_ms()));
     sent = env_.clock.now();
-    codec::Reader reader(TRY(connection->call(api, version, request.type, message.get(), {deadline()})));
+    codec::Reader reader(
+        TRY(connection->call(api, version, request.type, message.get(), {deadline()})));
     const protocol::AnyMessage& response = protocol::response_of(api);
     return value_of(response, TRY(response.decode(reader, version)), version);
   }
@@ -280,7 +320,8 @@ class Player {
   // Volatile.
   script::Test script_;
   std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
-  std::optional<Stability> volatile_since_;  // This is set while the test relies on state that a coordinator has only in memory.
+  // This is set while the test relies on state that a coordinator has only in memory.
+  std::optional<Stability> volatile_since_;
   Sender sender_ = Sender::super_user;
   std::shared_ptr<client::ClientSecurity> own_user_;
   TaskGroup tasks_;

@@ -1,4 +1,5 @@
-// Plays the conformance scripts of this folder against a cluster (docs/internals/formats/script.md).
+// Plays the conformance scripts of this folder against a cluster
+// (docs/internals/formats/script.md).
 //
 // The player sends each request when the cluster is stable, so faults mostly occur between two
 // steps, and the state has to survive them. A wrong or late response is a finding. If the cluster
@@ -14,7 +15,8 @@ namespace faultline::harness {
 
 /// Plays one test from the scripts in `named`, on its own connections, which use `config`.
 /// Suspends.
-client::ClientResult<> play_script(Env& env, ConformanceTest& test, std::span<const std::string> named,
+client::ClientResult<> play_script(Env& env, ConformanceTest& test,
+                                   std::span<const std::string> named,
                                    const client::ConnectionConfig& config);
 
 }  // namespace faultline::harness

@@ -14,12 +14,16 @@ std::optional<Enum> acl_word(std::string_view name, Enum last) {
 }
 
 acl::Binding binding_for(const ScriptedRight& right, const std::string& user) {
-  return {
-      .resource_type = right.type, .name = right.name, .principal = "User:" + user, .host = "*", .operation = right.operation};
+  return {.resource_type = right.type,
+          .name = right.name,
+          .principal = "User:" + user,
+          .host = "*",
+          .operation = right.operation};
 }
 
 acl::Binding sample_pattern(acl::Binding binding, RandomStream& random) {
-  const std::uint64_t form = binding.resource_type == acl::ResourceType::cluster ? 0 : random.below(3);
+  const std::uint64_t form =
+      binding.resource_type == acl::ResourceType::cluster ? 0 : random.below(3);
   if (form == 1) binding.name = acl::wildcard;
   if (form == 2) binding.name.resize(1 + random.below(binding.name.size()));
   if (form == 2) binding.pattern_type = acl::PatternType::prefixed;
@@ -39,7 +43,8 @@ Result<ScriptedRight> ScriptedRight::parse(std::string_view text, const std::str
   const std::vector<std::string_view> parts = list_items(text, ":");
   const auto operation = acl_word(parts.front(), acl::Operation::two_phase_commit);
   const auto type = acl_word(parts.size() > 1 ? parts[1] : "", acl::ResourceType::user);
-  if (!operation || !type) return Error(Errc::malformed, "'" + std::string(text) + "' is not a right");
+  if (!operation || !type)
+    return Error(Errc::malformed, "'" + std::string(text) + "' is not a right");
   std::string_view name = own_name;
   if (parts.size() > 2) name = parts[2];
   if (type == acl::ResourceType::cluster) name = acl::cluster_name;
@@ -55,14 +60,16 @@ std::string_view ScriptedRight::denial() const {
   }
 }
 
-std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, const std::string& user) {
+std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights,
+                                     const std::string& user) {
   std::vector<acl::Binding> bindings;
   for (const ScriptedRight& right : rights) bindings.push_back(binding_for(right, user));
   return bindings;
 }
 
-std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
-                                    RandomStream& random) {
+std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights,
+                                      const ScriptedRight* withheld, const std::string& user,
+                                      RandomStream& random) {
   std::vector<acl::Binding> bindings;
   for (const ScriptedRight& right : rights) {
     acl::Binding grant = sample_pattern(binding_for(right, user), random);

@@ -24,11 +24,13 @@ struct ScriptedRight {
 };
 
 /// Returns the ACLs that give `user` exactly these rights.
-std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights, const std::string& user);
+std::vector<acl::Binding> exact_acls(std::span<const ScriptedRight> rights,
+                                     const std::string& user);
 
 /// Returns ACLs that give `user` at least these rights, except for `withheld`. The withheld right
 /// is missing, denied, or granted to another host.
-std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights, const ScriptedRight* withheld, const std::string& user,
-                                    RandomStream& random);
+std::vector<acl::Binding> sample_acls(std::span<const ScriptedRight> rights,
+                                      const ScriptedRight* withheld, const std::string& user,
+                                      RandomStream& random);
 
 }  // namespace faultline::harness

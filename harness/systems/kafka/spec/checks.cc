@@ -22,14 +22,18 @@ class SpecChecker {
       : scenario_(scenario),
         spec_(spec_of(scenario)),
         problems_(problems),
-        shape_is_known_(problems.was_read("cluster.brokers") && problems.was_read("cluster.voters") &&
+        shape_is_known_(problems.was_read("cluster.brokers") &&
+                        problems.was_read("cluster.voters") &&
                         problems.was_read("cluster.dedicated_controllers")),
         topics_are_known_(problems.each_was_read("topic", "name")) {}
 
   void run() {
-    bool nodes_are_known = shape_is_known_ && topics_are_known_ && problems_.each_was_read("topic", "partitions");
-    for (const std::string_view kind : {"producer", "consumer", "admin", "group", "pipeline", "program"})
-      nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") && problems_.each_was_read(kind, "count");
+    bool nodes_are_known =
+        shape_is_known_ && topics_are_known_ && problems_.each_was_read("topic", "partitions");
+    for (const std::string_view kind :
+         {"producer", "consumer", "admin", "group", "pipeline", "program"})
+      nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") &&
+                        problems_.each_was_read(kind, "count");
     problems_.nodes_are_unknown = !nodes_are_known;
 
     check_names();
@@ -83,17 +87,22 @@ class SpecChecker {
     for (std::size_t i = 0; i < spec_.pipelines.size(); ++i) {
       const Pipeline& pipeline = spec_.pipelines[i];
       if (pipeline.keys > 0 || !compacts(scenario_, pipeline.to)) continue;
-      problems_.add(item_path("pipeline", i), pipeline.to + " is compacted: the pipeline needs keys");
+      problems_.add(item_path("pipeline", i),
+                    pipeline.to + " is compacted: the pipeline needs keys");
     }
     for (std::size_t i = 0; i < spec_.producers.size(); ++i) {
       const Producer& producer = spec_.producers[i];
       const std::string path = item_path("producer", i);
-      if (producer.tombstones.numerator != 0 && producer.keys == 0) problems_.add(path + ".tombstones", "tombstones need keys");
+      if (producer.tombstones.numerator != 0 && producer.keys == 0)
+        problems_.add(path + ".tombstones", "tombstones need keys");
       if (producer.keys > 0 && is_idempotent(producer)) continue;
       for (const Topic& topic : spec_.topics) {
-        const bool writes = producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
+        const bool writes =
+            producer.topics.empty() || std::ranges::count(producer.topics, topic.name) > 0;
         if (writes && compacts(scenario_, topic.name))
-          problems_.add(path, topic.name + " is compacted: its producers need keys, idempotence and acks = \"all\"");
+          problems_.add(
+              path, topic.name +
+                        " is compacted: its producers need keys, idempotence and acks = \"all\"");
       }
     }
   }
@@ -102,17 +111,21 @@ class SpecChecker {
     for (std::size_t i = 0; i < spec_.admins.size(); ++i) {
       const std::vector<AdminAction>& actions = spec_.admins[i].actions;
       const std::string path = item_path("admin", i) + ".actions";
-      const auto is_test = [](AdminAction action) { return action >= AdminAction::test_classic_group; };
+      const auto is_test = [](AdminAction action) {
+        return action >= AdminAction::test_classic_group;
+      };
       if (is_like_kafka(scenario_) && std::ranges::any_of(actions, is_test))
         problems_.add(path, "conformance tests need the short timeouts of like = \"faultline\"");
-      if (std::ranges::count(actions, AdminAction::play_script) > 0 || !spec_.admins[i].scripts.empty()) {
+      if (std::ranges::count(actions, AdminAction::play_script) > 0 ||
+          !spec_.admins[i].scripts.empty()) {
         const std::string problem = script::problem_with(kafka_scripts(), spec_.admins[i].scripts);
         if (!problem.empty()) problems_.add(item_path("admin", i) + ".scripts", problem);
       }
       if (std::ranges::count(actions, AdminAction::test_cleanup) == 0) continue;
       for (const std::string key : {"log.cleaner.backoff.ms", "log.retention.check.interval.ms"}) {
         const auto stated = spec_.cluster.config.find(key);
-        if (stated == spec_.cluster.config.end() || !config_detail::parse_integer(key, stated->second.text, 1, 1000))
+        if (stated == spec_.cluster.config.end() ||
+            !config_detail::parse_integer(key, stated->second.text, 1, 1000))
           problems_.add(path, "test_cleanup needs " + key + " of at most 1000 in [cluster.config]");
       }
     }
@@ -121,15 +134,18 @@ class SpecChecker {
   void check_security() {
     const Cluster& cluster = spec_.cluster;
     if (!cluster.secure) {
-      const bool uses_access =
-          any_admin_does(scenario_, AdminAction::change_access) || any_admin_does(scenario_, AdminAction::try_access);
+      const bool uses_access = any_admin_does(scenario_, AdminAction::change_access) ||
+                               any_admin_does(scenario_, AdminAction::try_access);
       if (uses_access || spec_.checks.min_access_attempts > 0)
-        problems_.add("cluster", "change_access, try_access and min_access_attempts need secure = true");
+        problems_.add("cluster",
+                      "change_access, try_access and min_access_attempts need secure = true");
     } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
-      problems_.add("cluster.secure", "this setting needs two brokers or more, or dedicated controllers");
+      problems_.add("cluster.secure",
+                    "this setting needs two brokers or more, or dedicated controllers");
     } else if (!spec_.programs.empty()) {
       problems_.add("cluster.secure",
-                    "the requests of a [[program]] have to be readable, so give it tls = true or login = true instead");
+                    "the requests of a [[program]] have to be readable, so give it tls = true or "
+                    "login = true instead");
     }
   }
 
@@ -137,11 +153,14 @@ class SpecChecker {
     if (!shape_is_known_) return;
     const Cluster& cluster = spec_.cluster;
     if (!cluster.dedicated_controllers.high && cluster.voters.high > cluster.brokers.high) {
-      problems_.add("cluster.voters", "there are more voters than brokers; set dedicated_controllers = true, or use fewer");
+      problems_.add(
+          "cluster.voters",
+          "there are more voters than brokers; set dedicated_controllers = true, or use fewer");
     }
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
       if (spec_.topics[i].replication > cluster.brokers.high) {
-        problems_.add(item_path("topic", i) + ".replication", "the cluster does not have this many brokers");
+        problems_.add(item_path("topic", i) + ".replication",
+                      "the cluster does not have this many brokers");
       }
     }
   }
@@ -149,12 +168,14 @@ class SpecChecker {
   void check_config() {
     BrokerConfig broker;
     if (is_like_kafka(scenario_)) {
-      for (const auto& [key, value] : server_defaults(scenario_)) ENSURE(set_broker_config(broker, key, value).has_value());
+      for (const auto& [key, value] : server_defaults(scenario_))
+        ENSURE(set_broker_config(broker, key, value).has_value());
     }
 
     bool fits = problems_.was_read("cluster.config");
     for (const auto& [key, value] : spec_.cluster.config) {
-      fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) && fits;
+      fits = told("cluster.config." + quote_key(key), set_broker_config(broker, key, value.text)) &&
+             fits;
     }
     fits = fits && told("cluster.config", broker.validate());
 
@@ -167,17 +188,21 @@ class SpecChecker {
     for (const auto& [key, knob] : spec_.knobs) {
       const std::string path = "knobs." + quote_key(key);
       std::vector<ConfigText> values = knob.one_of;
-      if (knob.range) values = {ConfigText{std::to_string(knob.range->low)}, ConfigText{std::to_string(knob.range->high)}};
+      if (knob.range)
+        values = {ConfigText{std::to_string(knob.range->low)},
+                  ConfigText{std::to_string(knob.range->high)}};
       for (const ConfigText& value : values) {
         BrokerConfig turned = broker;
-        if (told(path, set_broker_config(turned, key, value.text)) && fits) told(path, turned.validate());
+        if (told(path, set_broker_config(turned, key, value.text)) && fits)
+          told(path, turned.validate());
       }
     }
 
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
       TopicConfig topic;
       for (const auto& [key, value] : spec_.topics[i].config) {
-        told(item_path("topic", i) + ".config." + quote_key(key), topic_config_table().set(topic, key, value.text));
+        told(item_path("topic", i) + ".config." + quote_key(key),
+             topic_config_table().set(topic, key, value.text));
       }
     }
   }
@@ -198,7 +223,8 @@ class SpecChecker {
       for (std::size_t j = 0; j < clients[i].topics.size(); ++j) {
         const std::string& topic = clients[i].topics[j];
         if (std::find(known.begin(), known.end(), topic) == known.end()) {
-          problems_.add(path + ".topics[" + std::to_string(j) + "]", unknown_word("topic", topic, known));
+          problems_.add(path + ".topics[" + std::to_string(j) + "]",
+                        unknown_word("topic", topic, known));
         }
       }
     }
@@ -207,16 +233,20 @@ class SpecChecker {
   void check_forbidden() {
     const Checks& checks = spec_.checks;
     if (!checks.log && !checks.forbid.empty())
-      problems_.add("checks.forbid", "this setting needs the checker that 'log = false' switches off");
+      problems_.add("checks.forbid",
+                    "this setting needs the checker that 'log = false' switches off");
     for (const std::string& name : checks.forbid) {
       if (std::ranges::count(scenario_.tolerate, name) > 0)
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
     }
     const std::string& expected = scenario_.expect.finding;
-    const bool unpromised = expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
-                            expected == checkers::anomaly::lost_by_group || expected == checkers::anomaly::redelivered;
-    if (unpromised && problems_.was_read("checks.forbid") && std::ranges::count(checks.forbid, expected) == 0)
-      problems_.add("expect.finding", "'" + expected + "' is a failure only if 'checks.forbid' lists it");
+    const bool unpromised =
+        expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
+        expected == checkers::anomaly::lost_by_group || expected == checkers::anomaly::redelivered;
+    if (unpromised && problems_.was_read("checks.forbid") &&
+        std::ranges::count(checks.forbid, expected) == 0)
+      problems_.add("expect.finding",
+                    "'" + expected + "' is a failure only if 'checks.forbid' lists it");
   }
 
   // The harness can identify a majority only while the set of voters is fixed and each voter keeps
@@ -225,20 +255,25 @@ class SpecChecker {
     const Liveness& liveness = spec_.liveness;
     if (!problems_.was_read("liveness.core")) return;
     if (liveness.core == CoreKind::all) {
-      if (liveness.min_demanded > 0) problems_.add("liveness.min_demanded", "this applies to core = \"majority\" only");
+      if (liveness.min_demanded > 0)
+        problems_.add("liveness.min_demanded", "this applies to core = \"majority\" only");
       return;
     }
     if (liveness.write_stall.has_value()) {
-      problems_.add("liveness.write_stall", "frozen servers accept no writes: this works with core = \"all\" only");
+      problems_.add("liveness.write_stall",
+                    "frozen servers accept no writes: this works with core = \"all\" only");
     }
     for (const FaultSpec& fault : scenario_.faults) check_against_core(fault.kind, fault);
     for (const auto& [name, family] : scenario_.chaos.families) {
       if (const auto kind = family_kind(name, family)) check_against_core(*kind, family);
     }
-    // Where the seed chooses the kind of core, it chooses all servers if an admin changes the voters.
+    // Where the seed chooses the kind of core, it chooses all servers if an admin changes the
+    // voters.
     if (liveness.core == CoreKind::either) return;
     if (any_admin_does(scenario_, AdminAction::change_voters))
-      problems_.add("liveness.core", "'change_voters' makes the majority of the voters unknown: only \"all\" works with it");
+      problems_.add(
+          "liveness.core",
+          "'change_voters' makes the majority of the voters unknown: only \"all\" works with it");
   }
 
   // To decide which topic an acknowledgement refers to, the harness counts the brokers that may
@@ -250,22 +285,26 @@ class SpecChecker {
       return;
     }
     if (!groups_of(scenario_).empty()) {
-      problems_.add(
-          "admin",
-          "'recreate_topic' does not work with groups and pipelines: a commit does not say whether it means the old or the new topic");
+      problems_.add("admin",
+                    "'recreate_topic' does not work with groups and pipelines: a commit does not "
+                    "say whether it means the old or the new topic");
     }
     if (any_admin_does(scenario_, AdminAction::alter_config)) {
-      problems_.add("admin", "'recreate_topic' does not work with 'alter_config', which changes min.insync.replicas");
+      problems_.add(
+          "admin",
+          "'recreate_topic' does not work with 'alter_config', which changes min.insync.replicas");
     }
     if (spec_.liveness.core != CoreKind::all) {
-      problems_.add("liveness.core", "'recreate_topic' may leave a topic half created: only \"all\" works with it");
+      problems_.add("liveness.core",
+                    "'recreate_topic' may leave a topic half created: only \"all\" works with it");
     }
   }
 
   void check_against_core(FaultKind kind, const FaultParameters& fault) {
     if (!endangers_data(scenario_, kind, fault)) return;
     problems_.add("liveness.core",
-                  "'" + std::string(info_of(kind).name) + "' makes a voter forget what it has promised: only \"all\" works with it");
+                  "'" + std::string(info_of(kind).name) +
+                      "' makes a voter forget what it has promised: only \"all\" works with it");
   }
 
   const Scenario& scenario_;
@@ -279,7 +318,8 @@ class SpecChecker {
 
 void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
   SpecChecker(scenario, problems).run();
-  if (!spec_of(scenario).programs.empty() && problems.all_was_read()) check_programs(scenario, problems);
+  if (!spec_of(scenario).programs.empty() && problems.all_was_read())
+    check_programs(scenario, problems);
 }
 
 }  // namespace faultline::harness

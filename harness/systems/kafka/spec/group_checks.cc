@@ -7,36 +7,44 @@ namespace faultline::harness {
 namespace {
 
 template <class Kind>
-void check_members(const std::string& path, const Scenario& scenario, const Kind& members, Problems& problems) {
+void check_members(const std::string& path, const Scenario& scenario, const Kind& members,
+                   Problems& problems) {
   if (members.protocols.empty()) return problems.add(path + ".protocols", "expected at least one");
   const Members standard;
   const auto of_consumer = std::ranges::count(members.protocols, GroupProtocol::consumer);
   if (of_consumer == 0) {
-    const std::string unused = "this setting is for the protocol \"consumer\", which 'protocols' does not name";
+    const std::string unused =
+        "this setting is for the protocol \"consumer\", which 'protocols' does not name";
     if (members.regex) problems.add(path + ".regex", unused);
     if (members.assignor != standard.assignor) problems.add(path + ".assignor", unused);
   }
   if (of_consumer == std::ssize(members.protocols)) {
-    const std::string instead = "under the protocol \"consumer\" the broker decides: set cluster.config.group.consumer.";
-    if (members.session_timeout) problems.add(path + ".session_timeout", instead + "session.timeout.ms");
+    const std::string instead =
+        "under the protocol \"consumer\" the broker decides: set cluster.config.group.consumer.";
+    if (members.session_timeout)
+      problems.add(path + ".session_timeout", instead + "session.timeout.ms");
     if (members.heartbeat) problems.add(path + ".heartbeat", instead + "heartbeat.interval.ms");
   }
   if (of_consumer > 0 && spec_of(scenario).like == Like::kafka_3)
     problems.add(path + ".protocols", "Kafka 3 does not have the protocol \"consumer\"");
   const ClientTimes times = times_of(scenario, members);
-  if (times.heartbeat >= times.session) problems.add(path + ".heartbeat", "expected less than 'session_timeout'");
+  if (times.heartbeat >= times.session)
+    problems.add(path + ".heartbeat", "expected less than 'session_timeout'");
 }
 
-void check_pipeline(const std::string& path, const Scenario& scenario, const Pipeline& pipeline, Problems& problems) {
+void check_pipeline(const std::string& path, const Scenario& scenario, const Pipeline& pipeline,
+                    Problems& problems) {
   check_members(path, scenario, pipeline, problems);
   if (spec_of(scenario).like == Like::kafka_3 && std::ranges::count(pipeline.versions, 2) > 0)
     problems.add(path + ".versions", "Kafka 3 has only version 1");
   std::vector<std::string_view> known;
   for (const Topic& topic : spec_of(scenario).topics) known.push_back(topic.name);
-  if (std::ranges::count(known, pipeline.to) == 0) problems.add(path + ".to", unknown_word("topic", pipeline.to, known));
+  if (std::ranges::count(known, pipeline.to) == 0)
+    problems.add(path + ".to", unknown_word("topic", pipeline.to, known));
   const std::vector<std::string> read = topics_read_by(scenario, pipeline);
   if (read.empty()) problems.add(path, "there is no other [[topic]] for it to read");
-  if (std::ranges::count(read, pipeline.to) > 0) problems.add(path + ".to", "the pipeline would read what it writes");
+  if (std::ranges::count(read, pipeline.to) > 0)
+    problems.add(path + ".to", "the pipeline would read what it writes");
 }
 
 }  // namespace
@@ -46,8 +54,10 @@ void check_groups(const Scenario& scenario, Problems& problems) {
     const Group& group = spec_of(scenario).groups[i];
     check_members(item_path("group", i), scenario, group, problems);
     const CommitMode mode = commit_mode_of(scenario, group);
-    if ((mode == CommitMode::automatic || mode == CommitMode::background) && times_of(scenario, group).commit_every < 1ms)
-      problems.add(item_path("group", i) + ".commit_every", "expected at least 1ms, or commit = \"after\"");
+    if ((mode == CommitMode::automatic || mode == CommitMode::background) &&
+        times_of(scenario, group).commit_every < 1ms)
+      problems.add(item_path("group", i) + ".commit_every",
+                   "expected at least 1ms, or commit = \"after\"");
   }
   for (std::size_t i = 0; i < spec_of(scenario).pipelines.size(); ++i) {
     check_pipeline(item_path("pipeline", i), scenario, spec_of(scenario).pipelines[i], problems);

@@ -15,8 +15,8 @@ std::vector<const Members*> groups_of(const Scenario& scenario) {
 
 std::vector<std::string> topics_read_by(const Scenario& scenario, const Members& members) {
   if (!members.topics.empty()) return members.topics;
-  const bool is_pipeline =
-      std::ranges::find(spec_of(scenario).pipelines, members.name, &Members::name) != spec_of(scenario).pipelines.end();
+  const bool is_pipeline = std::ranges::find(spec_of(scenario).pipelines, members.name,
+                                             &Members::name) != spec_of(scenario).pipelines.end();
   std::vector<std::string> topics;
   for (const Topic& topic : spec_of(scenario).topics) {
     if (!is_pipeline || !has_transactions(scenario, topic.name)) topics.push_back(topic.name);
@@ -25,11 +25,14 @@ std::vector<std::string> topics_read_by(const Scenario& scenario, const Members&
 }
 
 bool has_transactions(const Scenario& scenario, std::string_view topic) {
-  return std::ranges::any_of(spec_of(scenario).pipelines, [&](const Pipeline& pipeline) { return pipeline.to == topic; });
+  return std::ranges::any_of(spec_of(scenario).pipelines,
+                             [&](const Pipeline& pipeline) { return pipeline.to == topic; });
 }
 
 std::string transactional_id_of(const Pipeline& pipeline, std::int64_t index) {
-  return pipeline.name + "-" + std::to_string(pipeline.transactional_ids == 0 ? index : index % pipeline.transactional_ids);
+  return pipeline.name + "-" +
+         std::to_string(pipeline.transactional_ids == 0 ? index
+                                                        : index % pipeline.transactional_ids);
 }
 
 }  // namespace faultline::harness

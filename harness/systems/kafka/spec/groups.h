@@ -26,10 +26,13 @@ enum class ClientLibrary : std::uint8_t { java, librdkafka };
 
 /// Selects when a member commits the records of a poll.
 enum class CommitMode : std::uint8_t {
-  after,  // The member commits after processing the records, and waits for the response.
+  after,   // The member commits after processing the records, and waits for the response.
   before,  // The member commits before processing the records, and waits for the response.
-  automatic,  // The member commits between two polls without waiting, like Java's enable.auto.commit.
-  background,  // The member commits at any moment, even during processing, like librdkafka's enable.auto.commit.
+  /// The member commits between two polls without waiting, like Java's enable.auto.commit.
+  automatic,
+  /// The member commits at any moment, even during processing, like librdkafka's
+  /// enable.auto.commit.
+  background,
 };
 
 /// `count` clients that are the members of the group `name`.
@@ -42,12 +45,15 @@ struct Members {
   std::vector<GroupProtocol> protocols{GroupProtocol::classic};
   bool is_static = false;
   Assignor assignor = Assignor::uniform;  // The assignor under the consumer protocol.
-  bool regex = false;  // Whether members subscribe by a regular expression under the consumer protocol.
+  /// Whether members subscribe by a regular expression under the consumer protocol.
+  bool regex = false;
   Range<Duration> every{10ms, 100ms};  // The time between polls.
-  Range<Duration> work{1ms, 20ms};  // The time to process the records of a poll.
-  std::int64_t batch = 20;  // The maximum number of records per poll.
-  std::optional<Range<Duration>> stay;  // The time until a member leaves. If this is unset, members never leave.
-  Range<Duration> away{100ms, 1s};  // The time until a member rejoins after leaving or being fenced.
+  Range<Duration> work{1ms, 20ms};     // The time to process the records of a poll.
+  std::int64_t batch = 20;             // The maximum number of records per poll.
+  /// The time until a member leaves. If this is unset, members never leave.
+  std::optional<Range<Duration>> stay;
+  /// The time until a member rejoins after leaving or being fenced.
+  Range<Duration> away{100ms, 1s};
   // For unset times, times_of() in like.h supplies the defaults.
   std::optional<Duration> session_timeout{};
   std::optional<Duration> heartbeat{};

@@ -12,7 +12,9 @@ namespace {
 
 // A correct broker survives these faults only in a cluster that was set up for them. Repairing
 // damage needs other copies, and a clock step of several days makes retention delete records.
-bool needs_precautions(FaultKind kind) { return destroys_data(kind) || kind == FaultKind::clock_step; }
+bool needs_precautions(FaultKind kind) {
+  return destroys_data(kind) || kind == FaultKind::clock_step;
+}
 
 // Returns the node with the same role in `scenario`. If there is no such node, the name stays
 // unchanged and the fault misses.
@@ -20,10 +22,13 @@ std::string same_role_in(const Scenario& scenario, const std::string& node) {
   using Kind = Target::Kind;
   const std::optional<Target> target = parse_target(node);
   if (!target) return node;
-  const std::string role = node.substr(0, node.size() - target->partition.size() - target->key.size());
+  const std::string role =
+      node.substr(0, node.size() - target->partition.size() - target->key.size());
   if (!target->partition.empty())
-    return spec_of(scenario).topics.empty() ? "brokers" : role + spec_of(scenario).topics.front().name + "-0";
-  if (target->kind == Kind::group_coordinator && !groups_of(scenario).empty()) return role + groups_of(scenario).front()->name;
+    return spec_of(scenario).topics.empty() ? "brokers"
+                                            : role + spec_of(scenario).topics.front().name + "-0";
+  if (target->kind == Kind::group_coordinator && !groups_of(scenario).empty())
+    return role + groups_of(scenario).front()->name;
   if (target->kind == Kind::transaction_coordinator && !spec_of(scenario).pipelines.empty())
     return role + transactional_id_of(spec_of(scenario).pipelines.front(), 0);
   return node;
@@ -53,7 +58,8 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
   for (auto [name, family] : usual.families) {
     const FaultKind kind = *family_kind(name, family);
     family.node = same_role_in(scenario, family.node);
-    if (!needs_precautions(kind) && !miss_of(*this, topology, kind, family)) scenario.chaos.families.emplace(name, family);
+    if (!needs_precautions(kind) && !miss_of(*this, topology, kind, family))
+      scenario.chaos.families.emplace(name, family);
   }
   KafkaSpec& spec = spec_of(scenario);
   spec.liveness.write_stall.reset();

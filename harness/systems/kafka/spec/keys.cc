@@ -12,14 +12,15 @@ constexpr Limits node_count{.min = 1, .max = 1000, .fixed = true};
 
 static EnumNames<Acks> names_of(Acks) {
   using enum Acks;
-  static constexpr auto names = std::to_array<std::pair<Acks, std::string_view>>({{none, "0"}, {leader, "1"}, {all, "all"}});
+  static constexpr auto names =
+      std::to_array<std::pair<Acks, std::string_view>>({{none, "0"}, {leader, "1"}, {all, "all"}});
   return names;
 }
 
 EnumNames<Like> names_of(Like) {
   using enum Like;
-  static constexpr auto names =
-      std::to_array<std::pair<Like, std::string_view>>({{faultline, "faultline"}, {kafka_3, "kafka-3"}, {kafka_4, "kafka-4"}});
+  static constexpr auto names = std::to_array<std::pair<Like, std::string_view>>(
+      {{faultline, "faultline"}, {kafka_3, "kafka-3"}, {kafka_4, "kafka-4"}});
   return names;
 }
 
@@ -52,57 +53,59 @@ static EnumNames<GroupProtocol> names_of(GroupProtocol) {
 
 static EnumNames<Assignor> names_of(Assignor) {
   using enum Assignor;
-  static constexpr auto names = std::to_array<std::pair<Assignor, std::string_view>>({{uniform, "uniform"}, {range, "range"}});
+  static constexpr auto names = std::to_array<std::pair<Assignor, std::string_view>>(
+      {{uniform, "uniform"}, {range, "range"}});
   return names;
 }
 
 static EnumNames<StartAt> names_of(StartAt) {
   using enum StartAt;
-  static constexpr auto names = std::to_array<std::pair<StartAt, std::string_view>>({{earliest, "earliest"}, {latest, "latest"}});
+  static constexpr auto names = std::to_array<std::pair<StartAt, std::string_view>>(
+      {{earliest, "earliest"}, {latest, "latest"}});
   return names;
 }
 
 static EnumNames<AdminAction> names_of(AdminAction) {
   using enum AdminAction;
-  static constexpr auto names =
-      std::to_array<std::pair<AdminAction, std::string_view>>({{create_topic, "create_topic"},
-                                                               {delete_topic, "delete_topic"},
-                                                               {create_partitions, "create_partitions"},
-                                                               {delete_records, "delete_records"},
-                                                               {list_offsets, "list_offsets"},
-                                                               {reassign, "reassign"},
-                                                               {alter_config, "alter_config"},
-                                                               {preferred_leader, "preferred_leader"},
-                                                               {change_voters, "change_voters"},
-                                                               {recreate_topic, "recreate_topic"},
-                                                               {change_access, "change_access"},
-                                                               {try_access, "try_access"},
-                                                               {test_classic_group, "test_classic_group"},
-                                                               {test_consumer_group, "test_consumer_group"},
-                                                               {test_offsets, "test_offsets"},
-                                                               {test_transaction, "test_transaction"},
-                                                               {test_cleanup, "test_cleanup"},
-                                                               {test_topic, "test_topic"},
-                                                               {play_script, "play_script"}});
+  static constexpr auto names = std::to_array<std::pair<AdminAction, std::string_view>>(
+      {{create_topic, "create_topic"},
+       {delete_topic, "delete_topic"},
+       {create_partitions, "create_partitions"},
+       {delete_records, "delete_records"},
+       {list_offsets, "list_offsets"},
+       {reassign, "reassign"},
+       {alter_config, "alter_config"},
+       {preferred_leader, "preferred_leader"},
+       {change_voters, "change_voters"},
+       {recreate_topic, "recreate_topic"},
+       {change_access, "change_access"},
+       {try_access, "try_access"},
+       {test_classic_group, "test_classic_group"},
+       {test_consumer_group, "test_consumer_group"},
+       {test_offsets, "test_offsets"},
+       {test_transaction, "test_transaction"},
+       {test_cleanup, "test_cleanup"},
+       {test_topic, "test_topic"},
+       {play_script, "play_script"}});
   return names;
 }
 
 EnumNames<CoreKind> names_of(CoreKind) {
   using enum CoreKind;
-  static constexpr auto names =
-      std::to_array<std::pair<CoreKind, std::string_view>>({{all, "all"}, {majority, "majority"}, {either, "either"}});
+  static constexpr auto names = std::to_array<std::pair<CoreKind, std::string_view>>(
+      {{all, "all"}, {majority, "majority"}, {either, "either"}});
   return names;
 }
 
 EnumNames<Measure> names_of(Measure) {
   using enum Measure;
-  static constexpr auto names =
-      std::to_array<std::pair<Measure, std::string_view>>({{produce_latency, "produce_latency"},
-                                                           {end_to_end_latency, "end_to_end_latency"},
-                                                           {throughput, "throughput"},
-                                                           {consumer_lag, "consumer_lag"},
-                                                           {replica_lag, "replica_lag"},
-                                                           {time_without_leader, "time_without_leader"}});
+  static constexpr auto names = std::to_array<std::pair<Measure, std::string_view>>(
+      {{produce_latency, "produce_latency"},
+       {end_to_end_latency, "end_to_end_latency"},
+       {throughput, "throughput"},
+       {consumer_lag, "consumer_lag"},
+       {replica_lag, "replica_lag"},
+       {time_without_leader, "time_without_leader"}});
   return names;
 }
 
@@ -113,7 +116,8 @@ static void read_value(const Source& source, Knob& knob) {
     Fields fields;
     fields.add("one_of", knob.one_of, required);
     fields.read(source);
-    if (source.node.find("one_of") != nullptr && knob.one_of.empty()) source.complain("'one_of' has nothing to choose from");
+    if (source.node.find("one_of") != nullptr && knob.one_of.empty())
+      source.complain("'one_of' has nothing to choose from");
   } else {
     read_value(source, knob.one_of.emplace_back());
   }
@@ -154,7 +158,8 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
   fields.add("keys", producer.keys);
   fields.add("tombstones", producer.tombstones);
-  fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});  // The value's number takes 8 bytes.
+  // The value's number takes 8 bytes.
+  fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});
   fields.add("acks", producer.acks);
   fields.add("idempotent", producer.idempotent);
   fields.add("codecs", producer.codecs);

@@ -19,30 +19,32 @@ using ServerDefault = std::pair<std::string_view, std::string_view>;
 // A run lasts only seconds, so steps for which Kafka allows half a minute must happen within a
 // second. A single broker needs only the first four settings.
 constexpr std::size_t defaults_of_sole_broker = 4;
-constexpr auto quick_servers = std::to_array<ServerDefault>({{"group.initial.rebalance.delay.ms", "100"},
-                                                             {"group.min.session.timeout.ms", "1"},
-                                                             {"group.consumer.session.timeout.ms", "1500"},
-                                                             {"group.consumer.heartbeat.interval.ms", "300"},
-                                                             {"broker.heartbeat.interval.ms", "300"},
-                                                             {"broker.session.timeout.ms", "1500"},
-                                                             {"controller.quorum.fetch.timeout.ms", "500"},
-                                                             {"replica.lag.time.max.ms", "1500"},
-                                                             {"controlled.shutdown.max.wait.ms", "2000"},
-                                                             {"leader.imbalance.check.interval.seconds", "3"}});
+constexpr auto quick_servers =
+    std::to_array<ServerDefault>({{"group.initial.rebalance.delay.ms", "100"},
+                                  {"group.min.session.timeout.ms", "1"},
+                                  {"group.consumer.session.timeout.ms", "1500"},
+                                  {"group.consumer.heartbeat.interval.ms", "300"},
+                                  {"broker.heartbeat.interval.ms", "300"},
+                                  {"broker.session.timeout.ms", "1500"},
+                                  {"controller.quorum.fetch.timeout.ms", "500"},
+                                  {"replica.lag.time.max.ms", "1500"},
+                                  {"controlled.shutdown.max.wait.ms", "2000"},
+                                  {"leader.imbalance.check.interval.seconds", "3"}});
 
 // These defaults are the same in Kafka 3.9 and 4.4. Kafka has no setting for the wait at shutdown,
 // and gives up after five minutes.
-constexpr auto kafka_servers = std::to_array<ServerDefault>({{"broker.session.timeout.ms", "9000"},
-                                                             {"broker.heartbeat.interval.ms", "2000"},
-                                                             {"replica.lag.time.max.ms", "30000"},
-                                                             {"controller.quorum.fetch.timeout.ms", "2000"},
-                                                             {"leader.imbalance.check.interval.seconds", "300"},
-                                                             {"controlled.shutdown.max.wait.ms", "300000"},
-                                                             {"group.initial.rebalance.delay.ms", "3000"},
-                                                             {"group.min.session.timeout.ms", "6000"},
-                                                             {"group.consumer.session.timeout.ms", "45000"},
-                                                             {"group.consumer.heartbeat.interval.ms", "5000"},
-                                                             {"log.flush.interval.messages", "9223372036854775807"}});
+constexpr auto kafka_servers =
+    std::to_array<ServerDefault>({{"broker.session.timeout.ms", "9000"},
+                                  {"broker.heartbeat.interval.ms", "2000"},
+                                  {"replica.lag.time.max.ms", "30000"},
+                                  {"controller.quorum.fetch.timeout.ms", "2000"},
+                                  {"leader.imbalance.check.interval.seconds", "300"},
+                                  {"controlled.shutdown.max.wait.ms", "300000"},
+                                  {"group.initial.rebalance.delay.ms", "3000"},
+                                  {"group.min.session.timeout.ms", "6000"},
+                                  {"group.consumer.session.timeout.ms", "45000"},
+                                  {"group.consumer.heartbeat.interval.ms", "5000"},
+                                  {"log.flush.interval.messages", "9223372036854775807"}});
 
 constexpr ClientTimes quick_clients{1s, 5s, 0s, 1500ms, 300ms, 3s, std::nullopt, 200ms, 3s};
 constexpr Duration quick_pipeline_delivery = 3s;
@@ -81,12 +83,15 @@ std::optional<std::int64_t> server_value(const Scenario& scenario, std::string_v
 // The timeouts of a scenario that are below Kafka's defaults, as "key=value".
 class ShortenedTimeouts {
  public:
-  explicit ShortenedTimeouts(const Scenario& scenario) : scenario_(scenario), spec_(spec_of(scenario)) {}
+  explicit ShortenedTimeouts(const Scenario& scenario)
+      : scenario_(scenario), spec_(spec_of(scenario)) {}
 
   std::vector<std::string> list() && {
-    for (const auto& [key, value] : kafka_servers) add_of_server(key, std::stoll(std::string(value)));
+    for (const auto& [key, value] : kafka_servers)
+      add_of_server(key, std::stoll(std::string(value)));
     for (const Producer& producer : spec_.producers) add_of_producer(times_of(scenario_, producer));
-    if (!spec_.consumers.empty()) add("request.timeout.ms", client_defaults(scenario_).request, java_clients.request);
+    if (!spec_.consumers.empty())
+      add("request.timeout.ms", client_defaults(scenario_).request, java_clients.request);
     for (const Group& group : spec_.groups) add_of_member(times_of(scenario_, group));
     for (const Pipeline& pipeline : spec_.pipelines) {
       const ClientTimes times = times_of(scenario_, pipeline);
@@ -116,7 +121,8 @@ class ShortenedTimeouts {
     add("request.timeout.ms", times.request, java_clients.request);
     add("session.timeout.ms", times.session, java_clients.session);
     add("heartbeat.interval.ms", times.heartbeat, java_clients.heartbeat);
-    add("max.poll.interval.ms", std::min(times.rebalance, times.max_poll.value_or(times.rebalance)), java_clients.rebalance);
+    add("max.poll.interval.ms", std::min(times.rebalance, times.max_poll.value_or(times.rebalance)),
+        java_clients.rebalance);
   }
 
   void add(std::string_view key, Duration value, Duration in_kafka) {
@@ -138,7 +144,8 @@ std::string_view product_of(Like like) {
 
 std::span<const ServerDefault> server_defaults(const Scenario& scenario) {
   if (is_like_kafka(scenario)) return kafka_servers;
-  return std::span(quick_servers).first(is_cluster(scenario) ? quick_servers.size() : defaults_of_sole_broker);
+  return std::span(quick_servers)
+      .first(is_cluster(scenario) ? quick_servers.size() : defaults_of_sole_broker);
 }
 
 OwnFeatures own_features(Like like) {
@@ -163,14 +170,16 @@ ClientTimes times_of(const Scenario& scenario, const Producer& producer) {
 ClientTimes times_of(const Scenario& scenario, const Group& group) {
   ClientTimes times = member_times(scenario, group);
   const CommitMode mode = commit_mode_of(scenario, group);
-  const bool after_each_poll = mode == CommitMode::before || (mode == CommitMode::after && is_like_kafka(scenario));
+  const bool after_each_poll =
+      mode == CommitMode::before || (mode == CommitMode::after && is_like_kafka(scenario));
   times.commit_every = group.commit_every.value_or(after_each_poll ? 0s : times.commit_every);
   return times;
 }
 
 ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline) {
   ClientTimes times = member_times(scenario, pipeline);
-  times.delivery = pipeline.delivery_timeout.value_or(is_like_kafka(scenario) ? times.delivery : quick_pipeline_delivery);
+  times.delivery = pipeline.delivery_timeout.value_or(
+      is_like_kafka(scenario) ? times.delivery : quick_pipeline_delivery);
   times.transaction = pipeline.transaction_timeout.value_or(times.transaction);
   return times;
 }
@@ -183,12 +192,15 @@ std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members
   return members.reset || !is_like_kafka(scenario) ? members.reset : StartAt::latest;
 }
 
-std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline) {
+std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario,
+                                                  const Pipeline& pipeline) {
   if (!pipeline.versions.empty()) return pipeline.versions;
   return {spec_of(scenario).like == Like::kafka_3 ? 1 : 2};
 }
 
-bool is_idempotent(const Producer& producer) { return producer.idempotent && producer.acks == Acks::all && producer.retries > 0; }
+bool is_idempotent(const Producer& producer) {
+  return producer.idempotent && producer.acks == Acks::all && producer.retries > 0;
+}
 
 bool may_reorder(const Scenario& scenario, const Producer& producer) {
   return is_like_kafka(scenario) && !is_idempotent(producer) && producer.requests_in_flight > 1;
@@ -196,19 +208,23 @@ bool may_reorder(const Scenario& scenario, const Producer& producer) {
 
 bool may_skip(const Scenario& scenario, const Group& group) {
   const CommitMode mode = commit_mode_of(scenario, group);
-  return mode == CommitMode::before || mode == CommitMode::background || reset_of(scenario, group).has_value();
+  return mode == CommitMode::before || mode == CommitMode::background ||
+         reset_of(scenario, group).has_value();
 }
 
 Duration longest_timeouts(const Scenario& scenario) {
   if (!is_like_kafka(scenario)) return 0s;
   const KafkaSpec& spec = spec_of(scenario);
-  const auto of_server = [&](std::string_view key) { return std::chrono::milliseconds(server_value(scenario, key).value_or(0)); };
+  const auto of_server = [&](std::string_view key) {
+    return std::chrono::milliseconds(server_value(scenario, key).value_or(0));
+  };
   Duration longest = of_server("group.consumer.session.timeout.ms");
   const auto consider = [&](const auto& clients) {
     for (const auto& client : clients) {
       const ClientTimes times = times_of(scenario, client);
       // A JoinGroup whose coordinator has gone silent waits for the whole rebalance timeout.
-      longest = std::max(longest, times.request + std::max({times.session, times.transaction, times.rebalance}));
+      longest = std::max(
+          longest, times.request + std::max({times.session, times.transaction, times.rebalance}));
     }
   };
   consider(spec.producers);
@@ -219,13 +235,15 @@ Duration longest_timeouts(const Scenario& scenario) {
 
 std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) const {
   const Like like = spec_of(scenario).like;
-  const std::string whose = like == Like::faultline
-                                ? "of Faultline's broker; like = \"kafka-4\" shows that of Apache Kafka"
-                                : fmt::format("of {}, simulated (like = \"{}\")", product_of(like), name_of(like));
+  const std::string whose =
+      like == Like::faultline
+          ? "of Faultline's broker; like = \"kafka-4\" shows that of Apache Kafka"
+          : fmt::format("of {}, simulated (like = \"{}\")", product_of(like), name_of(like));
   std::vector<reports::Row> rows{{"behaviour", whose, true}};
   if (has_program_brokers(scenario)) rows = {behaviour_row(spec_of(scenario).cluster.program)};
   const std::vector<std::string> shortened = ShortenedTimeouts(scenario).list();
-  if (!shortened.empty()) rows.push_back({"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true});
+  if (!shortened.empty())
+    rows.push_back({"shortened", fmt::format("{}", fmt::join(shortened, ", ")), true});
   return rows;
 }
 

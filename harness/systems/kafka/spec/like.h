@@ -17,27 +17,31 @@
 
 namespace faultline::harness {
 
-inline bool is_like_kafka(const Scenario& scenario) { return spec_of(scenario).like != Like::faultline; }
+inline bool is_like_kafka(const Scenario& scenario) {
+  return spec_of(scenario).like != Like::faultline;
+}
 
 /// Returns a product name such as "Apache Kafka 4.4".
 std::string_view product_of(Like like);
 
 /// Settings of the servers, under the names of server.properties.
-std::span<const std::pair<std::string_view, std::string_view>> server_defaults(const Scenario& scenario);
+std::span<const std::pair<std::string_view, std::string_view>> server_defaults(
+    const Scenario& scenario);
 OwnFeatures own_features(Like like);
 
 /// The times of one client. Each kind of client uses some of them.
 struct ClientTimes {
-  Duration request;                  // request.timeout.ms
-  Duration delivery;                 // delivery.timeout.ms
-  Duration linger;                   // linger.ms
-  Duration session;                  // session.timeout.ms
-  Duration heartbeat;                // heartbeat.interval.ms
+  Duration request;    // request.timeout.ms
+  Duration delivery;   // delivery.timeout.ms
+  Duration linger;     // linger.ms
+  Duration session;    // session.timeout.ms
+  Duration heartbeat;  // heartbeat.interval.ms
   Duration rebalance;  // The time that the group waits for a member.
-  std::optional<Duration> max_poll;  // The value of max.poll.interval.ms. If it is unset, a member never leaves for being slow.
-  Duration commit_every;             // auto.commit.interval.ms
-  Duration transaction;              // transaction.timeout.ms
-  Duration metadata_age = 5min;      // metadata.max.age.ms
+  /// The value of max.poll.interval.ms. If it is unset, a member never leaves for being slow.
+  std::optional<Duration> max_poll;
+  Duration commit_every;         // auto.commit.interval.ms
+  Duration transaction;          // transaction.timeout.ms
+  Duration metadata_age = 5min;  // metadata.max.age.ms
 };
 
 /// Returns the times that the scenario sets for the client, with the profile's defaults for the
@@ -51,7 +55,8 @@ CommitMode commit_mode_of(const Scenario& scenario, const Group& group);
 /// offsets. Empty means that it never resets.
 std::optional<StartAt> reset_of(const Scenario& scenario, const Members& members);
 /// Returns the versions from which a process picks one at random.
-std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario, const Pipeline& pipeline);
+std::vector<std::int64_t> transaction_versions_of(const Scenario& scenario,
+                                                  const Pipeline& pipeline);
 
 bool is_idempotent(const Producer& producer);
 /// Returns whether the producer's retries can overtake each other.
@@ -63,6 +68,8 @@ bool may_skip(const Scenario& scenario, const Group& group);
 /// timeouts end. Returns 0 for Faultline's profile.
 Duration longest_timeouts(const Scenario& scenario);
 /// Returns the time that the healed system may take to catch up.
-inline Duration catch_up_bound(const Scenario& scenario) { return scenario.liveness_bound + longest_timeouts(scenario); }
+inline Duration catch_up_bound(const Scenario& scenario) {
+  return scenario.liveness_bound + longest_timeouts(scenario);
+}
 
 }  // namespace faultline::harness

@@ -19,7 +19,8 @@ std::optional<std::int64_t> bound_of(Measure measure, const std::optional<Config
   std::int64_t value = -1;
   if (measures_time(measure)) {
     value = parse_duration(text).value_or(Duration(-1)).count();
-  } else if (std::from_chars(text.data(), text.data() + text.size(), value).ptr != text.data() + text.size()) {
+  } else if (std::from_chars(text.data(), text.data() + text.size(), value).ptr !=
+             text.data() + text.size()) {
     return std::nullopt;
   }
   return value < 0 ? std::nullopt : std::optional(value);
@@ -27,7 +28,8 @@ std::optional<std::int64_t> bound_of(Measure measure, const std::optional<Config
 
 std::string sample_text(Measure measure, std::int64_t value) {
   if (value == MeasureSample::endless) return "a send that failed";
-  if (!measures_time(measure)) return fmt::format("{} records{}", value, measure == Measure::throughput ? " in a second" : "");
+  if (!measures_time(measure))
+    return fmt::format("{} records{}", value, measure == Measure::throughput ? " in a second" : "");
   const Duration time(value);
   return format_duration(time < 10ms ? std::chrono::ceil<std::chrono::microseconds>(time)
                                      : std::chrono::ceil<std::chrono::milliseconds>(time));
@@ -36,7 +38,8 @@ std::string sample_text(Measure measure, std::int64_t value) {
 }  // namespace
 
 bool measures_time(Measure measure) {
-  return measure == Measure::produce_latency || measure == Measure::end_to_end_latency || measure == Measure::time_without_leader;
+  return measure == Measure::produce_latency || measure == Measure::end_to_end_latency ||
+         measure == Measure::time_without_leader;
 }
 
 Bounds::Bounds(const Property& property)
@@ -56,8 +59,8 @@ void check_properties(const Scenario& scenario, Problems& problems) {
 
     const std::optional<std::int64_t> most = bound_of(property.measure, property.at_most);
     const std::optional<std::int64_t> least = bound_of(property.measure, property.at_least);
-    const char* expected =
-        measures_time(property.measure) ? "expected a duration such as \"250ms\"" : "expected a number of records";
+    const char* expected = measures_time(property.measure) ? "expected a duration such as \"250ms\""
+                                                           : "expected a number of records";
     if (property.at_most && !most) complain(".at_most", expected);
     if (property.at_least && !least) complain(".at_least", expected);
     if (!property.at_most && (!property.at_least || least == 0))
@@ -65,7 +68,8 @@ void check_properties(const Scenario& scenario, Problems& problems) {
     if (most && least && *least > *most) complain(".at_least", "the value is above 'at_most'");
     if (property.share.numerator == 0) complain(".share", "a share of 0 promises nothing");
 
-    const Duration span = std::min(property.until.value_or(scenario.duration), scenario.duration) - property.from;
+    const Duration span =
+        std::min(property.until.value_or(scenario.duration), scenario.duration) - property.from;
     if (span <= Duration{}) {
       complain(".from", "no time is left to measure in");
     } else if (property.measure == Measure::throughput && span < 1s) {
@@ -74,27 +78,34 @@ void check_properties(const Scenario& scenario, Problems& problems) {
   }
 }
 
-std::optional<checkers::Finding> check_samples(const Property& property, const std::vector<MeasureSample>& samples) {
-  std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") + std::string(name_of(property.measure));
+std::optional<checkers::Finding> check_samples(const Property& property,
+                                               const std::vector<MeasureSample>& samples) {
+  std::string name = (property.name.empty() ? "" : "'" + property.name + "': ") +
+                     std::string(name_of(property.measure));
   if (!property.topics.empty()) name += fmt::format(" of {}", fmt::join(property.topics, ", "));
   if (samples.empty()) {
-    return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous), .sentence = name + " had nothing to measure"};
+    return checkers::Finding{.anomaly = std::string(checkers::anomaly::vacuous),
+                             .sentence = name + " had nothing to measure"};
   }
 
   const Bounds bounds(property);
   const auto excess = [&](const MeasureSample& sample) { return bounds.excess(sample.value); };
-  const auto beyond =
-      static_cast<std::size_t>(std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
-  if ((samples.size() - beyond) * property.share.denominator >= samples.size() * property.share.numerator) return std::nullopt;
+  const auto beyond = static_cast<std::size_t>(
+      std::ranges::count_if(samples, [&](const auto& sample) { return excess(sample) > 0; }));
+  if ((samples.size() - beyond) * property.share.denominator >=
+      samples.size() * property.share.numerator)
+    return std::nullopt;
 
   const MeasureSample& worst = *std::ranges::max_element(samples, {}, excess);
-  const std::string bound = worst.value > bounds.most ? "above " + property.at_most->text : "below " + property.at_least->text;
-  return checkers::Finding{.anomaly = std::string(checkers::anomaly::property_broken),
-                           .subject = worst.partition,
-                           .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound, beyond,
-                                                     samples.size(), sample_text(property.measure, worst.value)),
-                           .seen = checkers::Sighting{worst.from, worst.until},
-                           .variant = name + " " + bound};
+  const std::string bound = worst.value > bounds.most ? "above " + property.at_most->text
+                                                      : "below " + property.at_least->text;
+  return checkers::Finding{
+      .anomaly = std::string(checkers::anomaly::property_broken),
+      .subject = worst.partition,
+      .sentence = checkers::say("{} was {} in {} of {} samples, and the worst was {}", name, bound,
+                                beyond, samples.size(), sample_text(property.measure, worst.value)),
+      .seen = checkers::Sighting{worst.from, worst.until},
+      .variant = name + " " + bound};
 }
 
 }  // namespace faultline::harness

@@ -39,12 +39,14 @@ struct Bounds {
 };
 
 /// Receives the samples of one property. Their times count from the start of the run.
-using OnSamples = std::function<void(const Property& property, std::span<const MeasureSample> samples)>;
+using OnSamples =
+    std::function<void(const Property& property, std::span<const MeasureSample> samples)>;
 
 void check_properties(const Scenario& scenario, Problems& problems);
 
 /// Reports a violated bound as "property-broken" with the worst sample, or "vacuous" if there are
 /// no samples. Requires: the property has no problems.
-std::optional<checkers::Finding> check_samples(const Property& property, const std::vector<MeasureSample>& samples);
+std::optional<checkers::Finding> check_samples(const Property& property,
+                                               const std::vector<MeasureSample>& samples);
 
 }  // namespace faultline::harness

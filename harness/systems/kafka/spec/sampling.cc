@@ -14,7 +14,8 @@ namespace {
 
 class SpecSampler {
  public:
-  explicit SpecSampler(SampledScenario& sampled) : sampled_(sampled), spec_(spec_of(sampled.scenario)) {}
+  explicit SpecSampler(SampledScenario& sampled)
+      : sampled_(sampled), spec_(spec_of(sampled.scenario)) {}
 
   void run() {
     switch_clients();
@@ -22,7 +23,8 @@ class SpecSampler {
     sample_core_kind();
     sample_knobs();
     // The monitors know only the records of our own clients, and the rules of our own broker.
-    if (!spec_.programs.empty() || is_like_kafka(sampled_.scenario)) spec_.checks.invariants = false;
+    if (!spec_.programs.empty() || is_like_kafka(sampled_.scenario))
+      spec_.checks.invariants = false;
   }
 
  private:
@@ -39,7 +41,8 @@ class SpecSampler {
       if (sampled_.stays(SwarmGroup::clients, "producer " + client.name)) on.insert(client.name);
     }
 
-    const bool any = std::any_of(all.begin(), all.end(), [&](const Producer& c) { return waits(c) && on.contains(c.name); });
+    const bool any = std::any_of(
+        all.begin(), all.end(), [&](const Producer& c) { return waits(c) && on.contains(c.name); });
     if (!any && !all.empty()) {
       const auto first = std::find_if(all.begin(), all.end(), waits);
       const Producer& kept = first == all.end() ? all.front() : *first;
@@ -48,17 +51,25 @@ class SpecSampler {
     }
 
     std::vector<std::string> written;
-    for (const Producer& client : all) written.insert(written.end(), client.topics.begin(), client.topics.end());
-    std::erase_if(spec_.producers, [&](const Producer& client) { return !on.contains(client.name); });
-    std::erase_if(spec_.consumers,
-                  [&](const Consumer& client) { return !sampled_.stays(SwarmGroup::clients, "consumer " + client.name); });
-    std::erase_if(spec_.admins, [&](const Admin& client) { return !sampled_.stays(SwarmGroup::clients, "admin " + client.name); });
-    std::erase_if(spec_.groups, [&](const Group& client) { return !sampled_.stays(SwarmGroup::clients, "group " + client.name); });
+    for (const Producer& client : all)
+      written.insert(written.end(), client.topics.begin(), client.topics.end());
+    std::erase_if(spec_.producers,
+                  [&](const Producer& client) { return !on.contains(client.name); });
+    std::erase_if(spec_.consumers, [&](const Consumer& client) {
+      return !sampled_.stays(SwarmGroup::clients, "consumer " + client.name);
+    });
+    std::erase_if(spec_.admins, [&](const Admin& client) {
+      return !sampled_.stays(SwarmGroup::clients, "admin " + client.name);
+    });
+    std::erase_if(spec_.groups, [&](const Group& client) {
+      return !sampled_.stays(SwarmGroup::clients, "group " + client.name);
+    });
     switch_pipelines();
 
     // A compacted topic is removed with the last client that names it.
     for (const std::string& name : written) {
-      if (!compacts(sampled_.scenario, name) || is_named(name) || spec_.topics.size() == 1) continue;
+      if (!compacts(sampled_.scenario, name) || is_named(name) || spec_.topics.size() == 1)
+        continue;
       std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == name; });
     }
   }
@@ -67,23 +78,29 @@ class SpecSampler {
   // names the topic.
   void switch_pipelines() {
     const std::vector<Pipeline> all = spec_.pipelines;
-    std::erase_if(spec_.pipelines,
-                  [&](const Pipeline& client) { return !sampled_.stays(SwarmGroup::clients, "pipeline " + client.name); });
+    std::erase_if(spec_.pipelines, [&](const Pipeline& client) {
+      return !sampled_.stays(SwarmGroup::clients, "pipeline " + client.name);
+    });
     for (const Pipeline& pipeline : all) {
-      if (!is_named(pipeline.to)) std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == pipeline.to; });
+      if (!is_named(pipeline.to))
+        std::erase_if(spec_.topics, [&](const Topic& topic) { return topic.name == pipeline.to; });
     }
   }
 
   bool is_named(const std::string& topic) const {
     const auto used_by = [&](const auto& clients) {
-      return std::ranges::any_of(clients, [&](const auto& client) { return std::ranges::count(client.topics, topic) > 0; });
+      return std::ranges::any_of(clients, [&](const auto& client) {
+        return std::ranges::count(client.topics, topic) > 0;
+      });
     };
     const auto aims_at = [&](const FaultParameters& fault) {
       return parse_target(fault.node).value_or(Target()).partition.starts_with(topic + "-");
     };
-    return has_transactions(sampled_.scenario, topic) || used_by(spec_.producers) || used_by(spec_.consumers) ||
-           used_by(spec_.groups) || used_by(spec_.pipelines) || std::ranges::any_of(sampled_.scenario.faults, aims_at) ||
-           std::ranges::any_of(sampled_.scenario.chaos.families, [&](const auto& family) { return aims_at(family.second); });
+    return has_transactions(sampled_.scenario, topic) || used_by(spec_.producers) ||
+           used_by(spec_.consumers) || used_by(spec_.groups) || used_by(spec_.pipelines) ||
+           std::ranges::any_of(sampled_.scenario.faults, aims_at) ||
+           std::ranges::any_of(sampled_.scenario.chaos.families,
+                               [&](const auto& family) { return aims_at(family.second); });
   }
 
   void sample_shape() {
@@ -95,7 +112,8 @@ class SpecSampler {
     for (Topic& topic : spec_.topics) sampled_.fix("partitions of " + topic.name, topic.partitions);
     if (cluster.dedicated_controllers.low == cluster.dedicated_controllers.high) return;
     // Renaming this stream would change the values that each seed samples.
-    const bool dedicated = sampled_.source.child("cluster").stream("controllers_apart").chance({1, 2});
+    const bool dedicated =
+        sampled_.source.child("cluster").stream("controllers_apart").chance({1, 2});
     cluster.dedicated_controllers = {dedicated, dedicated};
     if (!dedicated && cluster.voters.high > cluster.brokers.high) cluster.voters = cluster.brokers;
     sampled_.mask.emplace_back(dedicated ? "dedicated controllers" : "controllers are brokers");
@@ -104,7 +122,8 @@ class SpecSampler {
   void sample_core_kind() {
     CoreKind& core = spec_.liveness.core;
     if (core != CoreKind::either) return;
-    core = sampled_.source.child("cluster").stream("core").chance({1, 2}) ? CoreKind::majority : CoreKind::all;
+    core = sampled_.source.child("cluster").stream("core").chance({1, 2}) ? CoreKind::majority
+                                                                          : CoreKind::all;
     sampled_.mask.push_back("core = " + std::string(name_of(core)));
     if (core != CoreKind::majority) return;
     // If the voters changed, the check could not tell which servers are a majority.
@@ -119,8 +138,9 @@ class SpecSampler {
     for (const auto& [key, knob] : spec_.knobs) {
       if (!sampled_.stays(SwarmGroup::knobs, "knob " + key)) continue;
       RandomStream random = sampled_.source.child("knobs").stream(key);
-      const std::string value = knob.range ? std::to_string(random.between(knob.range->low, knob.range->high))
-                                           : random.pick(std::span<const ConfigText>(knob.one_of)).text;
+      const std::string value =
+          knob.range ? std::to_string(random.between(knob.range->low, knob.range->high))
+                     : random.pick(std::span<const ConfigText>(knob.one_of)).text;
       spec_.cluster.config[key] = ConfigText{value};
       sampled_.mask.push_back("knob " + key + " = " + value);
     }

@@ -29,7 +29,8 @@ class Renumbering {
     for (std::int64_t i = 0; i < count; ++i) {
       const bool goes = out_[next_++];
       // A removed member maps to the bare group name, which matches no node.
-      names_[group + "-" + std::to_string(first + i)] = goes ? group : group + "-" + std::to_string(first + stay);
+      names_[group + "-" + std::to_string(first + i)] =
+          goes ? group : group + "-" + std::to_string(first + stay);
       if (!goes) ++stay;
     }
     return stay;
@@ -70,9 +71,11 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   reduce(spec_of(scenario).groups);
   reduce(spec_of(scenario).pipelines);
   for (Program& program : spec_of(scenario).programs) {
-    if (program.role() == Role::client) program.count = numbers.staying(program.name, program.count);
+    if (program.role() == Role::client)
+      program.count = numbers.staying(program.name, program.count);
   }
-  std::erase_if(spec_of(scenario).programs, [](const Program& program) { return program.count == 0; });
+  std::erase_if(spec_of(scenario).programs,
+                [](const Program& program) { return program.count == 0; });
   numbers.rename_nodes(scenario);
   return scenario;
 }
@@ -86,20 +89,25 @@ std::size_t count_partitions(const Scenario& scenario) {
 Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
   Renumbering numbers(out);
   for (Topic& topic : spec_of(scenario).topics) {
-    topic.partitions.low = topic.partitions.high = numbers.staying(topic.name, topic.partitions.low);
+    topic.partitions.low = topic.partitions.high =
+        numbers.staying(topic.name, topic.partitions.low);
   }
-  std::erase_if(spec_of(scenario).topics, [](const Topic& topic) { return topic.partitions.low == 0; });
+  std::erase_if(spec_of(scenario).topics,
+                [](const Topic& topic) { return topic.partitions.low == 0; });
   for (FaultSpec& fault : scenario.faults) {
     const std::optional<Target> target = parse_target(fault.node);
     if (!target || target->partition.empty()) continue;
-    fault.node.resize(fault.node.size() - target->partition.size());  // Keep the prefix, such as "leader of ".
+    // Keep the prefix, such as "leader of ".
+    fault.node.resize(fault.node.size() - target->partition.size());
     fault.node += numbers.name_now(target->partition);
   }
   return scenario;
 }
 
 std::int64_t dedicated_controllers(const Scenario& scenario) {
-  return spec_of(scenario).cluster.dedicated_controllers.high ? static_cast<std::int64_t>(voter_names(scenario).size()) : 0;
+  return spec_of(scenario).cluster.dedicated_controllers.high
+             ? static_cast<std::int64_t>(voter_names(scenario).size())
+             : 0;
 }
 
 std::size_t count_servers(const Scenario& scenario) { return server_names(scenario).size(); }
@@ -116,24 +124,29 @@ Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   cluster.brokers = {brokers, brokers};
   if (controllers != apart) cluster.voters = {controllers, controllers};
   if (apart == 0 && cluster.voters.low > brokers) cluster.voters = cluster.brokers;
-  for (Topic& topic : spec_of(scenario).topics) topic.replication = std::min(topic.replication, brokers);
+  for (Topic& topic : spec_of(scenario).topics)
+    topic.replication = std::min(topic.replication, brokers);
   numbers.rename_nodes(scenario);
   return scenario;
 }
 
 // Returns the number of disks that must hold a record of the topic when the record is acknowledged.
 std::int64_t promised_copies(const Scenario& scenario, const Topic& topic) {
-  return std::min<std::int64_t>(min_insync_replicas(scenario, topic.name), replication_of(scenario, topic));
+  return std::min<std::int64_t>(min_insync_replicas(scenario, topic.name),
+                                replication_of(scenario, topic));
 }
 
 // Returns whether a fault removes acknowledged records of the topic from a disk.
 bool is_endangered(const Scenario& scenario, const Topic& topic) {
   return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
-    return endangers_data(scenario, fault.kind, fault) || (fault.kind == FaultKind::power_loss && !syncs(scenario, topic.name));
+    return endangers_data(scenario, fault.kind, fault) ||
+           (fault.kind == FaultKind::power_loss && !syncs(scenario, topic.name));
   });
 }
 
-std::size_t count_properties(const Scenario& scenario) { return spec_of(scenario).properties.size(); }
+std::size_t count_properties(const Scenario& scenario) {
+  return spec_of(scenario).properties.size();
+}
 
 Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
   erase_marked(spec_of(scenario).properties, out);
@@ -141,10 +154,12 @@ Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
 }
 
 template <class Client>
-void add_clients(std::vector<std::string>& needs, std::string_view kind, const std::vector<Client>& clients) {
+void add_clients(std::vector<std::string>& needs, std::string_view kind,
+                 const std::vector<Client>& clients) {
   for (const Client& client : clients) {
     needs.push_back(client.count == 1 ? fmt::format("{} {}", kind, client.name)
-                                      : fmt::format("{}s {}-0 to {}-{}", kind, client.name, client.name, client.count - 1));
+                                      : fmt::format("{}s {}-0 to {}-{}", kind, client.name,
+                                                    client.name, client.count - 1));
   }
 }
 
@@ -157,22 +172,26 @@ std::vector<Division> KafkaSystem::divisions() const {
           {"properties", count_properties, without_properties}};
 }
 
-bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario, std::string_view rule) const {
+bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenario,
+                                std::string_view rule) const {
   const KafkaSpec& small = spec_of(smaller);
   const KafkaSpec& large = spec_of(scenario);
   // Any different setup of a program would need its own baseline.
   if (!large.programs.empty())
-    return small.programs == large.programs && small.topics == large.topics && small.cluster == large.cluster;
+    return small.programs == large.programs && small.topics == large.topics &&
+           small.cluster == large.cluster;
   // A bound applies only to a particular cluster under a particular load. For example, a single
   // broker cannot fail over quickly.
-  const bool has_same_setup =
-      small.cluster == large.cluster && small.producers == large.producers && small.pipelines == large.pipelines;
+  const bool has_same_setup = small.cluster == large.cluster &&
+                              small.producers == large.producers &&
+                              small.pipelines == large.pipelines;
   if (rule == checkers::anomaly::property_broken && !has_same_setup) return false;
   // Losing a record that had only one copy is a different failure from losing a record that had two
   // copies.
   return std::ranges::all_of(small.topics, [&](const Topic& topic) {
     const auto before = std::ranges::find(large.topics, topic.name, &Topic::name);
-    return !is_endangered(smaller, topic) || promised_copies(smaller, topic) >= promised_copies(scenario, *before);
+    return !is_endangered(smaller, topic) ||
+           promised_copies(smaller, topic) >= promised_copies(scenario, *before);
   });
 }
 

@@ -8,7 +8,8 @@ namespace {
 // The default for a cluster's counts when the scenario states none.
 constexpr std::int64_t usual = 3;
 
-std::vector<std::string> numbered(const std::string& name, std::int64_t count, std::int64_t first = 0) {
+std::vector<std::string> numbered(const std::string& name, std::int64_t count,
+                                  std::int64_t first = 0) {
   std::vector<std::string> names;
   for (std::int64_t i = 0; i < count; ++i) names.push_back(name + "-" + std::to_string(first + i));
   return names;
@@ -16,17 +17,20 @@ std::vector<std::string> numbered(const std::string& name, std::int64_t count, s
 
 std::int64_t voter_count(const Cluster& cluster) {
   if (cluster.voters.high == 0) {
-    const std::int64_t most = cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
+    const std::int64_t most =
+        cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
     return most % 2 == 0 ? most - 1 : most;
   }
-  return cluster.dedicated_controllers.high ? cluster.voters.high : std::min(cluster.voters.high, cluster.brokers.high);
+  return cluster.dedicated_controllers.high ? cluster.voters.high
+                                            : std::min(cluster.voters.high, cluster.brokers.high);
 }
 
 }  // namespace
 
 bool any_admin_does(const Scenario& scenario, AdminAction action) {
-  return std::ranges::any_of(spec_of(scenario).admins,
-                             [&](const Admin& admin) { return std::ranges::count(admin.actions, action) > 0; });
+  return std::ranges::any_of(spec_of(scenario).admins, [&](const Admin& admin) {
+    return std::ranges::count(admin.actions, action) > 0;
+  });
 }
 
 std::vector<std::string> broker_names(const Scenario& scenario) {
@@ -43,8 +47,9 @@ std::vector<std::string> server_names(const Scenario& scenario) {
 
 std::vector<std::string> voter_names(const Scenario& scenario) {
   const std::int64_t count = voter_count(spec_of(scenario).cluster);
-  return spec_of(scenario).cluster.dedicated_controllers.high ? numbered("controller", count, first_controller_id)
-                                                              : numbered("broker", count);
+  return spec_of(scenario).cluster.dedicated_controllers.high
+             ? numbered("controller", count, first_controller_id)
+             : numbered("broker", count);
 }
 
 std::string rack_of(const Scenario& scenario, const std::string& server) {
@@ -54,14 +59,16 @@ std::string rack_of(const Scenario& scenario, const std::string& server) {
 }
 
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {
-  return std::min(topic.replication == 0 ? usual : topic.replication, spec_of(scenario).cluster.brokers.high);
+  return std::min(topic.replication == 0 ? usual : topic.replication,
+                  spec_of(scenario).cluster.brokers.high);
 }
 
 std::vector<std::string> client_names(const Scenario& scenario) {
   std::vector<std::string> names;
   const auto add = [&](const auto& clients) {
     for (const auto& client : clients) {
-      for (std::int64_t i = 0; i < client.count; ++i) names.push_back(client.name + "-" + std::to_string(i));
+      for (std::int64_t i = 0; i < client.count; ++i)
+        names.push_back(client.name + "-" + std::to_string(i));
     }
   };
   add(spec_of(scenario).producers);

@@ -1,7 +1,8 @@
 // KafkaSpec holds the scenario tables that describe a Kafka cluster, its topics, its clients and
 // their checks. It is plain data.
 //
-// docs/testing/scenarios.md is the reference; keys.cc says under which keys the members are read and written.
+// docs/testing/scenarios.md is the reference; keys.cc says under which keys the members are read
+// and written.
 #pragma once
 
 #include <cstdint>
@@ -28,13 +29,15 @@ struct Cluster {
   /// The size of the quorum. With 0, it follows the number of brokers, but is odd and at most
   /// three.
   Range<std::int64_t> voters{0, 0};
-  Range<bool> dedicated_controllers;  // Whether the voters are separate processes. Otherwise the first brokers are the voters.
-  Range<std::int64_t> racks{0, 0};  // Brokers are spread over this many racks. The value 0 means no racks.
+  /// Whether the voters are separate processes. Otherwise the first brokers are the voters.
+  Range<bool> dedicated_controllers;
+  /// Brokers are spread over this many racks. The value 0 means no racks.
+  Range<std::int64_t> racks{0, 0};
   Range<std::int64_t> directories{1, 1};  // The number of data directories of each broker.
-  bool secure = false;  // Whether the cluster uses TLS, SCRAM and ACLs (secure_cluster.h).
-  ConfigMap config;  // The server settings, under Kafka's names.
+  bool secure = false;     // Whether the cluster uses TLS, SCRAM and ACLs (secure_cluster.h).
+  ConfigMap config;        // The server settings, under Kafka's names.
   ConfigMap first_config;  // These settings override `config` until a process restarts.
-  ProgramSpec program;  // A program that replaces our own broker (program_brokers.h).
+  ProgramSpec program;     // A program that replaces our own broker (program_brokers.h).
 
   bool operator==(const Cluster&) const = default;
 };
@@ -58,13 +61,13 @@ struct Producer {
   std::vector<std::string> topics;  // An empty list means all topics.
   Range<Duration> every{10ms, 50ms};
   Range<std::int64_t> batch{1, 5};
-  std::int64_t keys = 0;  // The number of distinct keys, or 0 for records without a key.
+  std::int64_t keys = 0;   // The number of distinct keys, or 0 for records without a key.
   Ratio tombstones{0, 1};  // The share of records without a value.
   Range<std::int64_t> value_bytes{16, 200};
   Acks acks = Acks::all;
-  bool idempotent = true;  // This setting applies only with acks=all.
+  bool idempotent = true;                  // This setting applies only with acks=all.
   std::vector<Codec> codecs{Codec::none};  // Each send samples one of these codecs.
-  std::int64_t in_flight = 1;  // The number of sends that may be in flight at once.
+  std::int64_t in_flight = 1;              // The number of sends that may be in flight at once.
   std::int64_t requests_in_flight = 5;     // max.in.flight.requests.per.connection
   std::int64_t retries = INT32_MAX;
   // For unset times, times_of() in like.h supplies the defaults.
@@ -72,7 +75,7 @@ struct Producer {
   std::optional<Duration> delivery_timeout{};
   std::optional<Duration> linger{};
   std::optional<Duration> metadata_max_age{};
-  Duration from{};  // The producer sends nothing before this time in the workload.
+  Duration from{};         // The producer sends nothing before this time in the workload.
   std::int64_t sends = 0;  // The total number of sends, or 0 to send until the workload ends.
 
   bool operator==(const Producer&) const = default;
@@ -99,12 +102,14 @@ enum class AdminAction : std::uint8_t {
   create_partitions,
   delete_records,
   list_offsets,
-  reassign,  // Moves a partition's replicas to other brokers.
+  reassign,      // Moves a partition's replicas to other brokers.
   alter_config,  // Changes the segment size and min.insync.replicas of a scenario topic.
-  preferred_leader,  // Makes a partition's first replica the leader again, if that replica is in sync.
-  change_voters,  // Removes a voter from the quorum, or adds a former voter again.
+  /// Makes a partition's first replica the leader again, if that replica is in sync.
+  preferred_leader,
+  change_voters,   // Removes a voter from the quorum, or adds a former voter again.
   recreate_topic,  // Deletes a scenario topic and creates it again under the same name.
-  change_access,  // Grants or revokes a user's password, certificate or ACL, or gives a server a new certificate.
+  /// Grants or revokes a user's password, certificate or ACL, or gives a server a new certificate.
+  change_access,
   try_access,  // Sends a request as a user who may or may not have the required right.
   // Conformance tests, in the order of workloads/conformance.h.
   test_classic_group,
@@ -138,33 +143,38 @@ struct Knob {
 
 /// Selects the checkers for the run, and states what they require.
 struct Checks {
-  bool log = true;  // Whether to check the history of the clients.
+  bool log = true;         // Whether to check the history of the clients.
   bool invariants = true;  // Whether to check the brokers' logs from the inside.
-  std::optional<Duration> produce_p99{};  // The time within which 99% of sends must be acknowledged.
+  /// The time within which 99% of sends must be acknowledged.
+  std::optional<Duration> produce_p99{};
   /// anomalies that fail the run even though the broker may cause them
   std::vector<std::string> forbid;
   /// The run is vacuous unless it reaches each of the minimum counts below. The first counts how
   /// often retention shortened a log.
   std::int64_t min_deletions = 0;
-  std::int64_t min_started_over = 0;  // The minimum number of times that a follower comes back below its leader's log start.
-  std::int64_t min_recreated = 0;  // The minimum number of times that a scenario topic is recreated.
+  /// The minimum number of times that a follower comes back below its leader's log start.
+  std::int64_t min_started_over = 0;
+  /// The minimum number of times that a scenario topic is recreated.
+  std::int64_t min_recreated = 0;
   std::int64_t min_compactions = 0;  // The minimum number of times that a replica is compacted.
   std::int64_t min_disks_freed = 0;  // The minimum number of times that a full disk has room again.
-  std::int64_t min_assignments = 0;  // The minimum number of times that a group member is given partitions.
-  std::int64_t min_commits = 0;  // The minimum number of offset commits.
+  /// The minimum number of times that a group member is given partitions.
+  std::int64_t min_assignments = 0;
+  std::int64_t min_commits = 0;       // The minimum number of offset commits.
   std::int64_t min_transactions = 0;  // The minimum number of committed transactions.
-  std::int64_t min_access_attempts = 0;  // This minimum applies to both allowed and refused attempts.
+  /// This minimum applies to both allowed and refused attempts.
+  std::int64_t min_access_attempts = 0;
   checkers::Requirements require;
 
   bool operator==(const Checks&) const = default;
 };
 
 enum class Measure : std::uint8_t {
-  produce_latency,  // The time from a send to its acknowledgement.
+  produce_latency,     // The time from a send to its acknowledgement.
   end_to_end_latency,  // The time from a send to the first poll that returns its record.
-  throughput,  // The number of acknowledged records in each second.
+  throughput,          // The number of acknowledged records in each second.
   consumer_lag,  // The number of a partition's acknowledged records that no consumer has read yet.
-  replica_lag,  // The number of records by which a running replica is behind its leader.
+  replica_lag,   // The number of records by which a running replica is behind its leader.
   time_without_leader,  // The continuous time for which a partition has no leader.
 };
 
@@ -174,7 +184,7 @@ struct Property {
   Measure measure = Measure::produce_latency;
   std::optional<ConfigText> at_most;  // A duration or a number, depending on the measure.
   std::optional<ConfigText> at_least;
-  Ratio share{1, 1};  // The share of samples that must be within the bounds.
+  Ratio share{1, 1};                // The share of samples that must be within the bounds.
   std::vector<std::string> topics;  // An empty list means all topics.
   Duration from{};
   std::optional<Duration> until;  // The default is the end of the workload.
@@ -206,7 +216,8 @@ struct KafkaSpec {
   Like like = Like::faultline;
   bool old_versions = false;  // Whether each client of the workload picks random request versions.
   Cluster cluster;
-  bool spare_last_copy = false;  // Whether faults damage only data that has another good copy (damage_guard.h).
+  /// Whether faults damage only data that has another good copy (damage_guard.h).
+  bool spare_last_copy = false;
   std::vector<Topic> topics;
   std::vector<Producer> producers;
   std::vector<Consumer> consumers;

@@ -9,7 +9,8 @@ std::optional<Target> parse_target(std::string_view text) {
   for (const auto& [word, kind] : target_words) {
     if (word.ends_with(' ') ? !text.starts_with(word) : text != word) continue;
     const std::string name(text.substr(word.size()));
-    const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower || kind == Target::Kind::followers;
+    const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower ||
+                            kind == Target::Kind::followers;
     return is_replica ? Target{.kind = kind, .partition = name} : Target{.kind = kind, .key = name};
   }
   return std::nullopt;
@@ -17,7 +18,8 @@ std::optional<Target> parse_target(std::string_view text) {
 
 bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault) {
   if (kind != FaultKind::wipe)
-    return destroys_data(kind) && (kind == FaultKind::lying_flush || !spec_of(scenario).spare_last_copy);
+    return destroys_data(kind) &&
+           (kind == FaultKind::lying_flush || !spec_of(scenario).spare_last_copy);
   const std::optional<Target> target = parse_target(fault.node);
   return !target || target->kind != Target::Kind::replaceable_broker;
 }

@@ -15,18 +15,19 @@ namespace faultline::harness {
 struct Target {
   enum class Kind : std::uint8_t {
     active_controller,
-    next_controller,  // The fault waits for a newly elected controller that has not committed anything yet.
+    // The fault waits for a newly elected controller that has not committed anything yet.
+    next_controller,
     leader,
-    follower,  // The first replica that does not lead.
-    followers,  // All replicas that do not lead.
-    group_coordinator,  // The coordinator of a group or a pipeline.
+    follower,                 // The first replica that does not lead.
+    followers,                // All replicas that do not lead.
+    group_coordinator,        // The coordinator of a group or a pipeline.
     transaction_coordinator,  // The coordinator of a transactional id.
     /// its disk holds no last copy; the fault is skipped if there is no such broker
     replaceable_broker,
   };
   Kind kind = Kind::leader;
   std::string partition = {};  // The partition of a leader or follower, such as "orders-0".
-  std::string key = {};  // The group or transactional id of a coordinator.
+  std::string key = {};        // The group or transactional id of a coordinator.
 };
 
 inline constexpr auto target_words = std::to_array<std::pair<std::string_view, Target::Kind>>(

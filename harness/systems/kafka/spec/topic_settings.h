@@ -11,8 +11,9 @@ namespace faultline::harness {
 
 /// Returns the value of `key` as text. `broker_key` is the key's name in the broker configuration.
 /// `standard` is the default if neither key is set.
-std::string_view topic_setting(const Scenario& scenario, std::string_view topic, std::string_view key,
-                               std::string_view broker_key, std::string_view standard);
+std::string_view topic_setting(const Scenario& scenario, std::string_view topic,
+                               std::string_view key, std::string_view broker_key,
+                               std::string_view standard);
 
 /// Returns whether the topic syncs records before it acknowledges them.
 bool syncs(const Scenario& scenario, std::string_view topic);

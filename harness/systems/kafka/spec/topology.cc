@@ -1,4 +1,5 @@
-// The nodes of a Kafka cluster, the sets and roles by which faults name them, and the files that they have.
+// The nodes of a Kafka cluster, the sets and roles by which faults name them, and the files that
+// they have.
 #include <algorithm>
 
 #include "broker/log/checkpoint/compaction_checkpoint.h"
@@ -18,7 +19,8 @@ namespace {
 // Returns whether every broker is a metadata voter, under every seed and for the whole run.
 bool all_brokers_vote(const Scenario& scenario) {
   const Cluster& cluster = spec_of(scenario).cluster;
-  if (any_admin_does(scenario, AdminAction::change_voters) || cluster.dedicated_controllers.high) return false;
+  if (any_admin_does(scenario, AdminAction::change_voters) || cluster.dedicated_controllers.high)
+    return false;
   Scenario sampled(*scenario.system);
   for (std::int64_t brokers = cluster.brokers.low; brokers <= cluster.brokers.high; ++brokers) {
     for (std::int64_t voters = cluster.voters.low; voters <= cluster.voters.high; ++voters) {
@@ -30,8 +32,11 @@ bool all_brokers_vote(const Scenario& scenario) {
   return true;
 }
 
-std::string why_unknown(std::string_view what, std::string_view name, const std::vector<std::string>& known) {
-  return std::ranges::count(known, name) > 0 ? "" : unknown_word(what, name, {known.begin(), known.end()});
+std::string why_unknown(std::string_view what, std::string_view name,
+                        const std::vector<std::string>& known) {
+  return std::ranges::count(known, name) > 0
+             ? ""
+             : unknown_word(what, name, {known.begin(), known.end()});
 }
 
 std::string why_no_replica(const Scenario& scenario, std::string_view name, bool follows) {
@@ -48,8 +53,10 @@ std::string why_no_replica(const Scenario& scenario, std::string_view name, bool
 
 std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_view name) {
   std::vector<std::string> keys;
-  const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower || kind == Target::Kind::followers;
-  if (has_program_brokers(scenario) && !is_replica) return "the brokers are a program, so only leaders and followers are known";
+  const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower ||
+                          kind == Target::Kind::followers;
+  if (has_program_brokers(scenario) && !is_replica)
+    return "the brokers are a program, so only leaders and followers are known";
 
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
@@ -57,15 +64,19 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
     case Target::Kind::followers: return why_no_replica(scenario, name, true);
     case Target::Kind::group_coordinator:
       for (const Members* group : groups_of(scenario)) keys.push_back(group->name);
-      return keys.empty() ? "there is no [[group]] and no [[pipeline]]" : why_unknown("group", name, keys);
+      return keys.empty() ? "there is no [[group]] and no [[pipeline]]"
+                          : why_unknown("group", name, keys);
     case Target::Kind::transaction_coordinator:
       for (const Pipeline& pipeline : spec_of(scenario).pipelines) {
-        for (std::int64_t i = 0; i < pipeline.count; ++i) keys.push_back(transactional_id_of(pipeline, i));
+        for (std::int64_t i = 0; i < pipeline.count; ++i)
+          keys.push_back(transactional_id_of(pipeline, i));
       }
-      return keys.empty() ? "there is no [[pipeline]]" : why_unknown("transactional id", name, keys);
+      return keys.empty() ? "there is no [[pipeline]]"
+                          : why_unknown("transactional id", name, keys);
     case Target::Kind::replaceable_broker:
       if (!all_brokers_vote(scenario)) return {};
-      return "every broker votes on the metadata, and one that votes is not replaceable (cluster.voters says how many do)";
+      return "every broker votes on the metadata, and one that votes is not replaceable "
+             "(cluster.voters says how many do)";
     default: return {};
   }
 }
@@ -73,16 +84,22 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
 std::vector<std::string> server_files(const Scenario& scenario) {
   std::vector<std::string> directories;
   for (const Topic& topic : spec_of(scenario).topics) directories.push_back(topic.name + "-0/");
-  if (!groups_of(scenario).empty()) directories.push_back(std::string(metadata::offsets_topic) + "-0/");
-  if (!spec_of(scenario).pipelines.empty()) directories.push_back(std::string(metadata::transactions_topic) + "-0/");
-  for (const Admin& admin : spec_of(scenario).admins) directories.push_back(admin.name + "-0-scratch-0-0/");
+  if (!groups_of(scenario).empty())
+    directories.push_back(std::string(metadata::offsets_topic) + "-0/");
+  if (!spec_of(scenario).pipelines.empty())
+    directories.push_back(std::string(metadata::transactions_topic) + "-0/");
+  for (const Admin& admin : spec_of(scenario).admins)
+    directories.push_back(admin.name + "-0-scratch-0-0/");
   const std::string segment = segment_file_name(0);
   const std::string draft = SegmentName{0, 1, 1}.text() + std::string(draft_suffix);
-  std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/promises", "quorum/snapshot-0-0"};
-  for (const std::string_view file : {meta_file, meta_copy_file, extents_file}) files.emplace_back(file);
+  std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/promises",
+                                 "quorum/snapshot-0-0"};
+  for (const std::string_view file : {meta_file, meta_copy_file, extents_file})
+    files.emplace_back(file);
   for (const std::string& directory : directories) {
     for (const std::string_view file : std::initializer_list<std::string_view>{
-             segment, "partition.metadata", checkpoint_file, epoch_file, damage_file, producer_file, compaction_file, draft}) {
+             segment, "partition.metadata", checkpoint_file, epoch_file, damage_file, producer_file,
+             compaction_file, draft}) {
       files.push_back(directory + std::string(file));
     }
   }
@@ -94,33 +111,39 @@ std::vector<std::string> server_files(const Scenario& scenario) {
 Topology KafkaSystem::topology(const Scenario& scenario) const {
   const NodeNames brokers = broker_names(scenario);
   const NodeNames voters = voter_names(scenario);
-  Topology topology{.servers = server_names(scenario),
-                    .clients = client_names(scenario),
-                    .sets = {{"brokers", brokers},
-                             {"controllers", voters},
-                             {"all brokers", brokers, true},
-                             {"all voters", voters, true},
-                             {"majority of voters", {voters.begin(), voters.begin() + std::ssize(voters) / 2 + 1}, true}},
-                    .usual_victims = brokers,
-                    .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
-                    .own_faults = {FaultKind::stop, FaultKind::rename_host},
-                    .files = server_files(scenario)};
+  Topology topology{
+      .servers = server_names(scenario),
+      .clients = client_names(scenario),
+      .sets = {{"brokers", brokers},
+               {"controllers", voters},
+               {"all brokers", brokers, true},
+               {"all voters", voters, true},
+               {"majority of voters",
+                {voters.begin(), voters.begin() + std::ssize(voters) / 2 + 1},
+                true}},
+      .usual_victims = brokers,
+      .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
+      .own_faults = {FaultKind::stop, FaultKind::rename_host},
+      .files = server_files(scenario)};
 
   if (is_cluster(scenario)) {
-    topology.own_faults.insert(topology.own_faults.end(),
-                               {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup, FaultKind::copy_directory,
-                                FaultKind::found_anew, FaultKind::force_recovery});
+    topology.own_faults.insert(
+        topology.own_faults.end(),
+        {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup,
+         FaultKind::copy_directory, FaultKind::found_anew, FaultKind::force_recovery});
   }
   if (has_program_brokers(scenario)) {
     topology.own_faults = {FaultKind::stop};
     topology.files.clear();
   }
   if (spec_of(scenario).cluster.directories.high > 1)
-    topology.own_faults.insert(topology.own_faults.end(), {FaultKind::directory_failure, FaultKind::directory_loss});
+    topology.own_faults.insert(topology.own_faults.end(),
+                               {FaultKind::directory_failure, FaultKind::directory_loss});
 
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});
-    for (std::int64_t i = 0; i < group->count; ++i) members.nodes.push_back(group->name + "-" + std::to_string(i));
+    for (std::int64_t i = 0; i < group->count; ++i)
+      members.nodes.push_back(group->name + "-" + std::to_string(i));
   }
   for (const std::string& server : topology.servers) {
     const std::string rack = rack_of(scenario, server);
@@ -131,8 +154,11 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
 
   for (const auto& [word, kind] : target_words) {
     const bool is_next = kind == Target::Kind::next_controller;
-    topology.roles.push_back({std::string(word), is_next || kind == Target::Kind::active_controller ? voters : brokers, is_next,
-                              [&scenario, kind = kind](std::string_view name) { return why_vacant(scenario, kind, name); }});
+    topology.roles.push_back({std::string(word),
+                              is_next || kind == Target::Kind::active_controller ? voters : brokers,
+                              is_next, [&scenario, kind = kind](std::string_view name) {
+                                return why_vacant(scenario, kind, name);
+                              }});
   }
   return topology;
 }

@@ -12,7 +12,8 @@ namespace {
 
 bool has_wrong_clocks(const Scenario& scenario) {
   return std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
-    return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift || fault.kind == FaultKind::clock_freeze;
+    return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift ||
+           fault.kind == FaultKind::clock_freeze;
   });
 }
 
@@ -37,9 +38,11 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
 
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
       if (has_wrong_clocks(state.scenario)) return {};
-      const std::int64_t ms = std::stoll(std::string(state.topic_setting(partition.topic, key, "log.cleaner." + key, standard)));
+      const std::int64_t ms = std::stoll(
+          std::string(state.topic_setting(partition.topic, key, "log.cleaner." + key, standard)));
       // Brokers count whole milliseconds.
-      return std::chrono::milliseconds(std::min(ms, longest_ms) - 1) - longest_final_read(state.recorder.history());
+      return std::chrono::milliseconds(std::min(ms, longest_ms) - 1) -
+             longest_final_read(state.recorder.history());
     };
 
     const auto deleted = state.deleted_below.find(partition);
@@ -55,10 +58,12 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
 
 checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionLog& log,
                                              const std::vector<protocol::BatchView>& batches) {
-  checkers::CompactedReplica replica{.node = node, .log_start = log.log_start(), .log_end = log.log_end()};
+  checkers::CompactedReplica replica{
+      .node = node, .log_start = log.log_start(), .log_end = log.log_end()};
   for (const protocol::BatchView& batch : batches) {
     if (batch.is_control()) continue;
-    const bool aborted = log.producers().transactions().aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+    const bool aborted = log.producers().transactions().aborted_at(batch.producer_id(),
+                                                                   batch.last_offset()) != nullptr;
     protocol::RecordIterator records = protocol::RecordIterator::open(batch).value();
     for (protocol::RawRecord record; records.next(record).value();) {
       if (!record.key) continue;
@@ -76,10 +81,12 @@ checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionL
   return replica;
 }
 
-void leave_out_removed(std::vector<checkers::RecordAt>& records, const checkers::CompactedReplica& replica) {
+void leave_out_removed(std::vector<checkers::RecordAt>& records,
+                       const checkers::CompactedReplica& replica) {
   std::erase_if(records, [&](const checkers::RecordAt& record) {
     const bool in_log = record.offset >= replica.log_start && record.offset < replica.log_end;
-    return in_log && !std::ranges::binary_search(replica.records, record.offset, {}, &checkers::KeyedRecord::offset);
+    return in_log && !std::ranges::binary_search(replica.records, record.offset, {},
+                                                 &checkers::KeyedRecord::offset);
   });
 }
 

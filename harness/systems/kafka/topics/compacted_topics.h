@@ -25,6 +25,7 @@ checkers::CompactedReplica compacted_replica(std::int32_t node, const PartitionL
 
 /// Removes from `records` the offsets that compaction has removed from `replica`. A separate check
 /// by key decides whether compaction was correct.
-void leave_out_removed(std::vector<checkers::RecordAt>& records, const checkers::CompactedReplica& replica);
+void leave_out_removed(std::vector<checkers::RecordAt>& records,
+                       const checkers::CompactedReplica& replica);
 
 }  // namespace faultline::harness

@@ -49,7 +49,8 @@ bool RemadeTopics::is_newest(const std::string& topic, const Uuid& id) const {
 checkers::Subject RemadeTopics::subject(const TopicPartition& partition, const Uuid& id) const {
   const auto found = topics_.find(partition.topic);
   if (found == topics_.end() || found->second.first == id) return partition;
-  return {fmt::format("{} ({:02x}{:02x}{:02x}{:02x})", to_string(partition), id.bytes[0], id.bytes[1], id.bytes[2], id.bytes[3]),
+  return {fmt::format("{} ({:02x}{:02x}{:02x}{:02x})", to_string(partition), id.bytes[0],
+                      id.bytes[1], id.bytes[2], id.bytes[3]),
           partition};
 }
 

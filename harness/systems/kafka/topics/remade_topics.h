@@ -55,7 +55,8 @@ class RemadeTopics {
     Uuid first;
     Uuid newest;
     std::uint64_t life = 0;
-    std::string goes_by{};  // The node that is recreating the topic. This is empty while the topic is established.
+    // The node that is recreating the topic. This is empty while the topic is established.
+    std::string goes_by{};
   };
   std::map<std::string, Topic> topics_;
   std::uint64_t count_ = 0;

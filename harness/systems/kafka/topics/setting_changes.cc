@@ -5,7 +5,8 @@
 namespace faultline::harness {
 
 std::size_t SettingChanges::begun(std::string topic, std::string key, std::string value, Time now) {
-  changes_.push_back({.topic = std::move(topic), .key = std::move(key), .value = std::move(value), .begun = now});
+  changes_.push_back(
+      {.topic = std::move(topic), .key = std::move(key), .value = std::move(value), .begun = now});
   return changes_.size() - 1;
 }
 
@@ -26,14 +27,17 @@ std::set<std::pair<std::string, std::string>> SettingChanges::settled() const {
 // changes is unknown.
 bool SettingChanges::is_overwritten(const Change& change) const {
   return std::ranges::any_of(changes_, [&](const Change& other) {
-    const bool later = other.outcome == Outcome::confirmed && other.begun >= change.ended && &other != &change;
+    const bool later =
+        other.outcome == Outcome::confirmed && other.begun >= change.ended && &other != &change;
     return later && other.concerns(change.topic, change.key);
   });
 }
 
-bool SettingChanges::may_be(std::string_view topic, std::string_view key, std::string_view value) const {
+bool SettingChanges::may_be(std::string_view topic, std::string_view key,
+                            std::string_view value) const {
   return std::ranges::any_of(changes_, [&](const Change& change) {
-    if (!change.concerns(topic, key) || change.value != value || change.outcome == Outcome::refused) return false;
+    if (!change.concerns(topic, key) || change.value != value || change.outcome == Outcome::refused)
+      return false;
     return change.outcome == Outcome::unknown || !is_overwritten(change);
   });
 }

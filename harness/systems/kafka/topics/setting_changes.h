@@ -37,7 +37,9 @@ class SettingChanges {
     Time ended{};
     Outcome outcome = Outcome::unknown;
 
-    bool concerns(std::string_view of_topic, std::string_view of_key) const { return topic == of_topic && key == of_key; }
+    bool concerns(std::string_view of_topic, std::string_view of_key) const {
+      return topic == of_topic && key == of_key;
+    }
   };
   bool is_overwritten(const Change& change) const;
 

@@ -18,7 +18,8 @@ class FinalReader {
         sender_(recording.new_sender(final_reader)),
         producer_(recording.env, producer_config(), final_reader),
         of_topic_(recording.env, recording.consumer_config(recording.plan.name), "final-topic"),
-        of_copy_(recording.env, recording.consumer_config(recording.plan.copy_topic()), "final-copy") {}
+        of_copy_(recording.env, recording.consumer_config(recording.plan.copy_topic()),
+                 "final-copy") {}
 
   FinalRead run(std::vector<TopicPartition> partitions) {
     result_.unread = std::move(partitions);
@@ -29,7 +30,8 @@ class FinalReader {
         if (is_read) std::erase(result_.unread, partition);
         if (!is_read && recording_.env.clock.now() >= give_up) break;
       }
-    } while (!result_.unread.empty() && recording_.env.clock.now() < give_up && recording_.sleep(between_rounds));
+    } while (!result_.unread.empty() && recording_.env.clock.now() < give_up &&
+             recording_.sleep(between_rounds));
     result_.last_error = recording_.last_errors[final_reader];
     return result_;
   }
@@ -47,13 +49,15 @@ class FinalReader {
     std::vector<std::pair<checkers::OperationId, client::ClientResult<client::Delivery>>> sends;
     for (const TopicPartition& partition : result_.unread) {
       auto [known, record] = recording_.new_record(sender_, partition);
-      const checkers::OperationId send = recording_.recorder.invoke_send(sender_.process, recording_.now(), std::span(&known, 1));
+      const checkers::OperationId send =
+          recording_.recorder.invoke_send(sender_.process, recording_.now(), std::span(&known, 1));
       sends.emplace_back(send, producer_.send(std::move(record)));
       if (!sends.back().second) break;  // The metadata is missing for the other partitions too.
     }
     client::Offsets written;
     for (const auto& [send, delivery] : sends) {
-      const client::ClientResult<client::Acknowledgement> result = delivery ? delivery->wait() : delivery.error();
+      const client::ClientResult<client::Acknowledgement> result =
+          delivery ? delivery->wait() : delivery.error();
       recording_.complete_send(sender_, send, result);
       if (result) written[result->partition] = result->offset;
     }
@@ -64,10 +68,12 @@ class FinalReader {
   // checkers assume that a process whose poll has failed may have seen any record.
   bool read(const TopicPartition& partition, std::int64_t written) {
     const bool is_copy = partition.topic == recording_.plan.copy_topic();
-    const checkers::OperationId poll = recording_.invoke_final_read(recording_.new_process(final_reader), partition);
+    const checkers::OperationId poll =
+        recording_.invoke_final_read(recording_.new_process(final_reader), partition);
     if (is_copy) recording_.recorder.set_read_committed(poll);
     PolledRecords given;
-    const client::ClientResult<std::int64_t> end = read_beyond(is_copy ? of_copy_ : of_topic_, partition, written, given);
+    const client::ClientResult<std::int64_t> end =
+        read_beyond(is_copy ? of_copy_ : of_topic_, partition, written, given);
     if (!end) {
       recording_.fail_poll(poll, recording_.note(final_reader, end.error()));
       return false;
@@ -78,15 +84,20 @@ class FinalReader {
   }
 
   /// Returns: the end up to which `given` has the partition's records.
-  client::ClientResult<std::int64_t> read_beyond(client::Consumer& consumer, const TopicPartition& partition,
+  client::ClientResult<std::int64_t> read_beyond(client::Consumer& consumer,
+                                                 const TopicPartition& partition,
                                                  std::int64_t written, PolledRecords& given) {
-    const std::int64_t end = TRY(consumer.end_offsets({partition}, recording_.deadline())).at(partition);
+    const std::int64_t end =
+        TRY(consumer.end_offsets({partition}, recording_.deadline())).at(partition);
     if (end <= written) {
-      return Error(Errc::timed_out, to_string(partition) + " ends at offset " + std::to_string(end) + ", although offset " +
-                                        std::to_string(written) + " was acknowledged; a transaction may still be open");
+      return Error(Errc::timed_out, to_string(partition) + " ends at offset " +
+                                        std::to_string(end) + ", although offset " +
+                                        std::to_string(written) +
+                                        " was acknowledged; a transaction may still be open");
     }
 
-    const std::int64_t start = TRY(consumer.beginning_offsets({partition}, recording_.deadline())).at(partition);
+    const std::int64_t start =
+        TRY(consumer.beginning_offsets({partition}, recording_.deadline())).at(partition);
     consumer.assign({partition});
     consumer.seek(partition, client::Position::offset(start));
 
@@ -95,10 +106,12 @@ class FinalReader {
       const client::Polled polled = TRY(consumer.poll(final_poll_wait, final_poll_records));
       if (!polled.errors.empty()) return polled.errors.front().error;
       given = recording_.polled(polled.records, std::move(given));
-      const std::int64_t before = std::exchange(position, consumer.position(partition).value_or(position));
+      const std::int64_t before =
+          std::exchange(position, consumer.position(partition).value_or(position));
       if (position > before) progress_by = recording_.deadline();
       if (recording_.env.clock.now() < progress_by) continue;
-      return polled.retrying.value_or(Error(Errc::timed_out, "no record of " + to_string(partition) + " came"));
+      return polled.retrying.value_or(
+          Error(Errc::timed_out, "no record of " + to_string(partition) + " came"));
     }
 
     if (start > 0) result_.trimmed.push_back(partition);

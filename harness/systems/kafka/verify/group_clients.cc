@@ -25,12 +25,15 @@ constexpr Duration between_inits = 200ms;
 class GroupMember : public RecordedMember {
  public:
   struct Work {
-    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // what a poll has returned, which may be nothing
+    // what a poll has returned, which may be nothing
+    std::function<void(const std::vector<client::ConsumerRecord>&)> process;
     std::function<void()> before_revoking;
   };
 
   GroupMember(Recording& recording, std::string group, std::string name, std::int32_t process)
-      : RecordedMember(recording, std::move(group), process), recording_(recording), name_(std::move(name)) {}
+      : RecordedMember(recording, std::move(group), process),
+        recording_(recording),
+        name_(std::move(name)) {}
 
   /// Joins again whenever the membership ends. Leaves and returns when the recording stops.
   void run(const Work& work) {
@@ -44,7 +47,8 @@ class GroupMember : public RecordedMember {
 
   /// Suspends.
   client::ClientResult<client::Offsets> fetch_offsets(const client::PartitionSet& partitions) {
-    client::ClientResult<client::Offsets> offsets = fetch_committed(partitions, recording_.deadline());
+    client::ClientResult<client::Offsets> offsets =
+        fetch_committed(partitions, recording_.deadline());
     if (offsets) recording_.note_commit(group_, *offsets);
     if (!offsets) note(offsets.error());
     return offsets;
@@ -66,16 +70,18 @@ class GroupMember : public RecordedMember {
     config.rebalance_timeout = member_rebalance_timeout;
 
     const client::GroupHooks hooks{
-        .find_positions = [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
+        .find_positions =
+            [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
         .before_revoking = work.before_revoking,
         .after_change = [this] { record_owned(); },
     };
-    client::GroupConsumer consumer(recording_.env, recording_.consumer_config(recording_.plan.name), config, hooks,
-                                   name_ + "." + std::to_string(joins_++));
+    client::GroupConsumer consumer(recording_.env, recording_.consumer_config(recording_.plan.name),
+                                   config, hooks, name_ + "." + std::to_string(joins_++));
     consumer_ = &consumer;
 
     while (!recording_.stopping) {
-      const client::ClientResult<client::Polled> polled = consumer.poll(member_poll_wait, member_poll_records);
+      const client::ClientResult<client::Polled> polled =
+          consumer.poll(member_poll_wait, member_poll_records);
       if (!polled) {
         note(polled.error());
         break;
@@ -94,20 +100,24 @@ class GroupMember : public RecordedMember {
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions) {
     client::Offsets offsets = TRY(fetch_offsets(partitions));
     client::Positions positions;
-    for (const TopicPartition& partition : partitions) positions[partition] = client::Position::offset(offsets[partition]);
+    for (const TopicPartition& partition : partitions)
+      positions[partition] = client::Position::offset(offsets[partition]);
     record_seek(recording_.listed(partitions, offsets));
     return positions;
   }
 
-  // A member never goes back, because a deposed leader also calls a position out of range that lies beyond its own end. The seek
-  // to the same position makes the consumer accept a log that has lost records.
+  // A member never goes back, because a deposed leader also calls a position out of range that lies
+  // beyond its own end. The seek to the same position makes the consumer accept a log that has lost
+  // records.
   void recover(const client::PartitionError& failed) {
     note(failed.error);
     if (failed.error.code != protocol::ErrorCode::offset_out_of_range) return;
-    const auto starts = consumer_->reader().beginning_offsets({failed.partition}, recording_.deadline());
+    const auto starts =
+        consumer_->reader().beginning_offsets({failed.partition}, recording_.deadline());
     const client::Offsets positions = consumer_->positions();
     if (!starts || !positions.contains(failed.partition)) return;
-    const std::int64_t next = std::max(positions.at(failed.partition), starts->at(failed.partition));
+    const std::int64_t next =
+        std::max(positions.at(failed.partition), starts->at(failed.partition));
     record_seek(recording_.listed({failed.partition}, {{failed.partition, next}}));
     consumer_->reader().seek(failed.partition, client::Position::offset(next));
   }
@@ -130,7 +140,8 @@ class GroupReader {
         member_(recording, recording.plan.reading_group(), name, recording.new_process(name)) {}
 
   void run() {
-    member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = [this] { commit(); }});
+    member_.run({.process = [this](const auto& records) { process(records); },
+                 .before_revoking = [this] { commit(); }});
   }
 
  private:
@@ -139,7 +150,9 @@ class GroupReader {
       member_.record_poll(records, member_.generation());
       has_uncommitted_ = true;
     }
-    if (recording_.load_has_ended ? !has_uncommitted_ : records.empty() || recording_.now() < next_commit_) return;
+    if (recording_.load_has_ended ? !has_uncommitted_
+                                  : records.empty() || recording_.now() < next_commit_)
+      return;
     // The member first fetches the committed offsets, because the next commit would hide a lost
     // commit.
     if (member_.fetch_offsets(member_.consumer().owned())) commit();
@@ -151,7 +164,8 @@ class GroupReader {
     if (offsets.empty()) return;
     const checkers::OperationId operation = member_.invoke_commit(offsets);
     const client::ClientResult<> result = member_.consumer().commit(offsets, recording_.deadline());
-    recording_.recorder.complete(operation, recording_.now(), history_outcome(result), member_.note(result));
+    recording_.recorder.complete(operation, recording_.now(), history_outcome(result),
+                                 member_.note(result));
     if (!result) return;
     has_uncommitted_ = false;
     recording_.note_commit(recording_.plan.reading_group(), offsets);
@@ -173,12 +187,13 @@ class Copier {
       : recording_(recording),
         sender_(recording.new_sender(name)),
         member_(recording, recording.plan.copying_group(), name, sender_.process),
-        producer_(recording.env, recording.producer_config(), {recording.plan.name + "-" + name, transaction_timeout, {}}, name) {
-  }
+        producer_(recording.env, recording.producer_config(),
+                  {recording.plan.name + "-" + name, transaction_timeout, {}}, name) {}
 
   void run() {
     become_ready();
-    member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = [] {}});
+    member_.run(
+        {.process = [this](const auto& records) { process(records); }, .before_revoking = [] {}});
   }
 
  private:
@@ -186,11 +201,12 @@ class Copier {
     checkers::OperationId operation{};
     std::vector<client::ProducerRecord> copies;
     std::vector<std::int64_t> offsets;  // The offsets of the copies, where they are known.
-    client::Offsets positions;  // The consumer's positions, which the transaction commits.
+    client::Offsets positions;          // The consumer's positions, which the transaction commits.
     std::optional<checkers::OperationId> commit;
   };
 
-  // init() also ends the open transaction, which would hold back the group's offsets and the readers of the copy.
+  // init() also ends the open transaction, which would hold back the group's offsets and the
+  // readers of the copy.
   void become_ready() {
     while (!producer_.is_ready() && !member_.note(producer_.init(recording_.deadline())).empty()) {
       if (recording_.stopping || !recording_.sleep(between_inits)) return;
@@ -205,7 +221,8 @@ class Copier {
 
   /// Returns: whether the transaction is known to have committed.
   bool transact(const std::vector<client::ConsumerRecord>& records) {
-    if (!producer_.is_ready() || !member_.note(producer_.begin(recording_.deadline())).empty()) return false;
+    if (!producer_.is_ready() || !member_.note(producer_.begin(recording_.deadline())).empty())
+      return false;
 
     Transaction transaction = invoke(records);
     client::ClientResult<> result = fill(transaction);
@@ -221,9 +238,10 @@ class Copier {
     const checkers::Outcome outcome = commits ? history_outcome(result) : checkers::Outcome::fail;
     const std::string error = result && !commits ? "aborted on purpose" : member_.note(result);
     const PolledRecords given = recording_.polled(records);
-    if (transaction.commit) recording_.recorder.complete(*transaction.commit, recording_.now(), outcome, error);
-    recording_.recorder.complete_txn(transaction.operation, recording_.now(), outcome, transaction.offsets, given.records, error,
-                                     given.attributes);
+    if (transaction.commit)
+      recording_.recorder.complete(*transaction.commit, recording_.now(), outcome, error);
+    recording_.recorder.complete_txn(transaction.operation, recording_.now(), outcome,
+                                     transaction.offsets, given.records, error, given.attributes);
 
     if (outcome != checkers::Outcome::ok) return false;
     recording_.note_commit(recording_.plan.copying_group(), transaction.positions);
@@ -235,23 +253,28 @@ class Copier {
     Transaction transaction;
     std::vector<checkers::LogRecord> sent;
     for (const client::ConsumerRecord& record : records) {
-      auto [known, copy] = recording_.new_record(sender_, {recording_.plan.copy_topic(), record.partition.partition});
+      auto [known, copy] = recording_.new_record(
+          sender_, {recording_.plan.copy_topic(), record.partition.partition});
       sent.push_back(known);
       transaction.copies.push_back(std::move(copy));
     }
     transaction.offsets.assign(sent.size(), checkers::no_offset);
     transaction.operation = recording_.recorder.invoke_txn(sender_.process, recording_.now(), sent);
-    recording_.recorder.set_group(transaction.operation, recording_.plan.copying_group(), member_.generation());
+    recording_.recorder.set_group(transaction.operation, recording_.plan.copying_group(),
+                                  member_.generation());
     return transaction;
   }
 
   client::ClientResult<> fill(Transaction& transaction) {
     std::vector<client::Delivery> deliveries;
-    for (client::ProducerRecord& copy : transaction.copies) deliveries.push_back(TRY(producer_.send(std::move(copy))));
-    for (std::size_t i = 0; i < deliveries.size(); ++i) transaction.offsets[i] = TRY(deliveries[i].wait()).offset;
+    for (client::ProducerRecord& copy : transaction.copies)
+      deliveries.push_back(TRY(producer_.send(std::move(copy))));
+    for (std::size_t i = 0; i < deliveries.size(); ++i)
+      transaction.offsets[i] = TRY(deliveries[i].wait()).offset;
     transaction.positions = member_.consumer().positions();
     transaction.commit = member_.invoke_commit(transaction.positions);
-    return producer_.send_offsets(member_.consumer().identity(), transaction.positions, recording_.deadline());
+    return producer_.send_offsets(member_.consumer().identity(), transaction.positions,
+                                  recording_.deadline());
   }
 
   // Constant after construction.
@@ -265,7 +288,9 @@ class Copier {
 
 }  // namespace
 
-void run_group_reader(Recording& recording, const std::string& name) { GroupReader(recording, name).run(); }
+void run_group_reader(Recording& recording, const std::string& name) {
+  GroupReader(recording, name).run();
+}
 
 void run_copier(Recording& recording, const std::string& name) { Copier(recording, name).run(); }
 

@@ -1,5 +1,5 @@
-// The clients of a verification that are members of a group. Each function is the body of a fiber, and returns when the recording
-// stops.
+// The clients of a verification that are members of a group. Each function is the body of a fiber,
+// and returns when the recording stops.
 #pragma once
 
 #include <string>

@@ -14,7 +14,8 @@ struct PartitionOutage {
   std::size_t partition = 0;
 };
 
-std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& history, Time load_end, Duration length_min) {
+std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& history,
+                                                   Time load_end, Duration length_min) {
   std::vector<PartitionOutage> outages;
   std::vector<checkers::OutageTimer> timers(history.partitions.size());
   const auto end_wait = [&](std::size_t partition, Time at) {
@@ -26,8 +27,10 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
     const checkers::LogOperation& operation = history.operations[event.operation];
     const Time at = event.completion ? operation.completed : operation.invoked;
     if (at >= load_end) break;
-    // The time of a transaction includes the wait for its coordinators, which says nothing about its partitions.
-    if (operation.acks == checkers::Acks::none || operation.kind == checkers::OperationKind::txn) continue;
+    // The time of a transaction includes the wait for its coordinators, which says nothing about
+    // its partitions.
+    if (operation.acks == checkers::Acks::none || operation.kind == checkers::OperationKind::txn)
+      continue;
 
     for (const checkers::LogRecord& record : history.sent_by(operation)) {
       const std::size_t partition = record.partition.value();
@@ -41,13 +44,15 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
     }
   }
 
-  for (std::size_t partition = 0; partition < timers.size(); ++partition) end_wait(partition, load_end);
+  for (std::size_t partition = 0; partition < timers.size(); ++partition)
+    end_wait(partition, load_end);
   return outages;
 }
 
 }  // namespace
 
-std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end, Duration length_min) {
+std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end,
+                                  Duration length_min) {
   std::vector<PartitionOutage> parts = outages_of_partitions(history, load_end, length_min);
   std::ranges::sort(parts, {}, &PartitionOutage::begin);
   std::vector<Outage> outages;

@@ -14,7 +14,7 @@ struct Outage {
   Time begin{};
   Time end{};
   std::size_t partitions = 0;  // The number of affected partitions.
-  bool ended = true;  // This is false if the outage lasted until the end of the load.
+  bool ended = true;           // This is false if the outage lasted until the end of the load.
 
   bool operator==(const Outage&) const = default;
 };
@@ -23,6 +23,7 @@ struct Outage {
 /// client was waiting. Overlapping periods are merged. Sends with acks=0 and transactions do not
 /// count.
 /// Returns: the outages in order of time. None extends past `load_end`.
-std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end, Duration length_min);
+std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end,
+                                  Duration length_min);
 
 }  // namespace faultline::harness::verify

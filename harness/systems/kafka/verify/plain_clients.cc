@@ -17,7 +17,8 @@ constexpr std::size_t sends_under_way_max = 1000;
 // A writer that falls further behind than this does not catch up with a burst.
 constexpr Duration writer_lag_max = 100ms;
 constexpr Duration reader_poll_wait = 200ms;
-constexpr Duration reader_pause = 20ms;  // The reader pauses because each poll adds an operation to the history.
+// The reader pauses because each poll adds an operation to the history.
+constexpr Duration reader_pause = 20ms;
 constexpr std::size_t reader_poll_records = 10'000;
 constexpr Duration watch_interval = 500ms;
 constexpr Duration watch_timeout = 1s;  // After this timeout, another broker is asked.
@@ -70,10 +71,12 @@ class Writer {
     if (!delivery) return recording_.complete_send(sender_, operation, delivery.error());
     ++recording_.waiting;
     queue.push_back({operation, *delivery});
-    if (queue.size() == 1) completions_.spawn("verify.complete", [this, partition] { complete(partition); });
+    if (queue.size() == 1)
+      completions_.spawn("verify.complete", [this, partition] { complete(partition); });
   }
 
-  // The producer settles the records of a partition in order, so one fiber can wait for all of them.
+  // The producer settles the records of a partition in order, so one fiber can wait for all of
+  // them.
   void complete(std::size_t partition) {
     for (std::deque<Send>& queue = under_way_[partition]; !queue.empty(); queue.pop_front()) {
       const client::ClientResult<client::Acknowledgement> result = queue.front().delivery.wait();
@@ -113,12 +116,15 @@ void run_reader(Recording& recording, const std::string& name, const std::string
 
   while (!recording.stopping) {
     const checkers::OperationId poll = recording.recorder.invoke_poll(process, recording.now());
-    if (config.isolation == client::Isolation::read_committed) recording.recorder.set_read_committed(poll);
-    const client::ClientResult<client::Polled> polled = consumer.poll(reader_poll_wait, reader_poll_records);
+    if (config.isolation == client::Isolation::read_committed)
+      recording.recorder.set_read_committed(poll);
+    const client::ClientResult<client::Polled> polled =
+        consumer.poll(reader_poll_wait, reader_poll_records);
     if (!polled) return recording.fail_poll(poll, recording.note(name, polled.error()));
 
     std::string error = polled->retrying ? recording.note(name, *polled->retrying) : "";
-    for (const client::PartitionError& failed : polled->errors) error = recording.note(name, failed.error);
+    for (const client::PartitionError& failed : polled->errors)
+      error = recording.note(name, failed.error);
     recording.complete_poll(poll, recording.polled(polled->records), error);
 
     if (!polled->records.empty()) recording.without_success.erase(name);
@@ -130,13 +136,16 @@ void watch_leaders(Recording& recording) {
   client::Admin admin(recording.env, recording.plan.cluster, "watcher");
   std::map<std::int32_t, client::PartitionMetadata> newest;
   do {
-    const auto topic = admin.describe_topic(recording.plan.name, after(recording.env.clock.now(), watch_timeout));
+    const auto topic =
+        admin.describe_topic(recording.plan.name, after(recording.env.clock.now(), watch_timeout));
     if (!topic) continue;
     for (const auto& [number, told] : topic->partitions) {
       client::PartitionMetadata& known = newest.try_emplace(number, told).first->second;
-      if (told.leader_epoch < known.leader_epoch) continue;  // Ignore metadata from a lagging broker.
+      // Ignore metadata from a lagging broker.
+      if (told.leader_epoch < known.leader_epoch) continue;
       if (told.leader != known.leader && recording.leader_changes.size() < leader_changes_max)
-        recording.leader_changes.push_back({recording.now(), {recording.plan.name, number}, told.leader});
+        recording.leader_changes.push_back(
+            {recording.now(), {recording.plan.name, number}, told.leader});
       known = told;
     }
   } while (recording.sleep(watch_interval) && !recording.stopping);

@@ -1,5 +1,5 @@
-// The clients of a verification that belong to no group. Each function is the body of a fiber, and returns when the recording
-// stops.
+// The clients of a verification that belong to no group. Each function is the body of a fiber, and
+// returns when the recording stops.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace faultline::harness::verify {
 
-/// Sends records to the partitions of the topic in turn, at the planned rate, without waiting for their acknowledgements.
+/// Sends records to the partitions of the topic in turn, at the planned rate, without waiting for
+/// their acknowledgements.
 void run_writer(Recording& recording, const std::string& name);
 
 /// Reads all partitions of `topic` from their beginning.

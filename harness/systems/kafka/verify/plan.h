@@ -14,7 +14,8 @@
 namespace faultline::harness::verify {
 
 struct Plan {
-  client::ClusterConfig cluster{};  // The request timeout in these settings also limits each call to a coordinator.
+  /// The request timeout in these settings also limits each call to a coordinator.
+  client::ClusterConfig cluster{};
   /// The topic's name, which is also the prefix of all other names. Requires: no name on the
   /// cluster has this prefix.
   std::string name{};

@@ -35,14 +35,18 @@ bool is_denial(protocol::ErrorCode code) {
 
 std::string change_text(const LeaderChange& change) {
   const std::string partition = "partition " + std::to_string(change.partition.partition);
-  return change.leader < 0 ? partition + " has no leader" : "broker " + std::to_string(change.leader) + " leads " + partition;
+  return change.leader < 0 ? partition + " has no leader"
+                           : "broker " + std::to_string(change.leader) + " leads " + partition;
 }
 
-bool Recording::sleep(Duration time) const { return sleep_until(after(env.clock.now(), time)).has_value(); }
+bool Recording::sleep(Duration time) const {
+  return sleep_until(after(env.clock.now(), time)).has_value();
+}
 
 std::vector<TopicPartition> Recording::partitions_of(const std::string& topic) const {
   std::vector<TopicPartition> partitions;
-  for (std::int32_t number = 0; number < plan.partitions; ++number) partitions.push_back({topic, number});
+  for (std::int32_t number = 0; number < plan.partitions; ++number)
+    partitions.push_back({topic, number});
   return partitions;
 }
 
@@ -78,13 +82,15 @@ Sender Recording::new_sender(const std::string& name) {
   return {name, new_process(name), first_value};
 }
 
-std::pair<checkers::LogRecord, client::ProducerRecord> Recording::new_record(Sender& sender, const TopicPartition& partition) {
+std::pair<checkers::LogRecord, client::ProducerRecord> Recording::new_record(
+    Sender& sender, const TopicPartition& partition) {
   const std::int64_t value = sender.next_value++;
   client::ProducerRecord record;
   record.topic = partition.topic;
   record.partition = partition.partition;
   record.value = make_payload(value, plan.record_bytes);
-  return {checkers::LogRecord{history_partition(partition), checkers::no_offset, value}, std::move(record)};
+  return {checkers::LogRecord{history_partition(partition), checkers::no_offset, value},
+          std::move(record)};
 }
 
 void Recording::complete_send(const Sender& sender, checkers::OperationId send,
@@ -96,8 +102,10 @@ void Recording::complete_send(const Sender& sender, checkers::OperationId send,
 
 checkers::LogRecord Recording::history_record(const client::ConsumerRecord& record) {
   const Bytes payload = payload_of(record);
-  const std::optional<std::int64_t> value = payload.size() == plan.record_bytes ? read_payload(payload) : std::nullopt;
-  return {history_partition(record.partition), record.offset, value ? *value : number_of_garbage(payload)};
+  const std::optional<std::int64_t> value =
+      payload.size() == plan.record_bytes ? read_payload(payload) : std::nullopt;
+  return {history_partition(record.partition), record.offset,
+          value ? *value : number_of_garbage(payload)};
 }
 
 void Recording::note_commit(const std::string& group, const client::Offsets& offsets) {
@@ -107,7 +115,8 @@ void Recording::note_commit(const std::string& group, const client::Offsets& off
 std::string Recording::note(const std::string& name, const client::ClientError& error) {
   std::string text = to_string(error);
   if (error.is_cancelled()) return text;
-  ++errors[std::string(error.is_transport() ? to_string(error.transport.code) : to_string(error.code))];
+  ++errors[std::string(error.is_transport() ? to_string(error.transport.code)
+                                            : to_string(error.code))];
   last_errors[name] = text;
   if (!denied && is_denial(error.code)) denied = name + " got " + text;
   return text;
@@ -115,7 +124,8 @@ std::string Recording::note(const std::string& name, const client::ClientError& 
 
 std::uint64_t Recording::memory_bytes() const {
   const checkers::LogHistory& history = recorder.history();
-  return history.operations.size() * bytes_of_an_operation + history.records.size() * bytes_of_a_record;
+  return history.operations.size() * bytes_of_an_operation +
+         history.records.size() * bytes_of_a_record;
 }
 
 }  // namespace faultline::harness::verify

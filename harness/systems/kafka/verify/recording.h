@@ -1,7 +1,8 @@
 // A Recording holds what the clients of one verification share: the history, its clock, and each
 // client's progress.
 //
-// The clients run as fibers of one node, so the order of their calls is the order of the history's events.
+// The clients run as fibers of one node, so the order of their calls is the order of the history's
+// events.
 #pragma once
 
 #include <cstdint>
@@ -61,7 +62,8 @@ class Recording final : public ClientHistory {
   std::int32_t new_process(const std::string& name);
   Sender new_sender(const std::string& name);
   /// Returns the sender's next record in two forms, one for the history and one for a producer.
-  std::pair<checkers::LogRecord, client::ProducerRecord> new_record(Sender& sender, const TopicPartition& partition);
+  std::pair<checkers::LogRecord, client::ProducerRecord> new_record(
+      Sender& sender, const TopicPartition& partition);
   void complete_send(const Sender& sender, checkers::OperationId send,
                      const client::ClientResult<client::Acknowledgement>& result);
 
@@ -77,16 +79,21 @@ class Recording final : public ClientHistory {
   const Plan& plan;
   // Volatile.
   bool load_has_ended = false;  // If this is set, the writer returns and the groups catch up.
-  bool stopping = false;  // If this is set, the clients finish their operations and return.
-  std::set<std::string> without_success;  // The clients that have not had a successful operation yet.
-  std::map<std::string, std::size_t> owned;  // The number of partitions that each group member owns.
-  std::map<std::string, client::Offsets> committed;  // Each group's committed offsets, as far as its members know them.
+  bool stopping = false;        // If this is set, the clients finish their operations and return.
+  /// The clients that have not had a successful operation yet.
+  std::set<std::string> without_success;
+  /// The number of partitions that each group member owns.
+  std::map<std::string, std::size_t> owned;
+  /// Each group's committed offsets, as far as its members know them.
+  std::map<std::string, client::Offsets> committed;
   std::map<std::string, std::string> last_errors;  // The last error of each client.
-  std::optional<std::string> denied;  // The first error that shows that a client cannot work on this cluster.
-  std::map<std::string, std::uint64_t> errors;  // The number of times that clients got each kind of error.
+  /// The first error that shows that a client cannot work on this cluster.
+  std::optional<std::string> denied;
+  /// The number of times that clients got each kind of error.
+  std::map<std::string, std::uint64_t> errors;
   std::vector<LeaderChange> leader_changes;
   std::uint64_t acknowledged = 0;  // sends
-  std::uint64_t failed = 0;  // The number of failed sends, including indefinite sends.
+  std::uint64_t failed = 0;        // The number of failed sends, including indefinite sends.
   std::uint64_t waiting = 0;       // sends
 
  private:

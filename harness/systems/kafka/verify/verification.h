@@ -1,10 +1,12 @@
-// Verification: writes and reads through a running Kafka-compatible cluster, and records a history for the log's checkers.
+// Verification: writes and reads through a running Kafka-compatible cluster, and records a history
+// for the log's checkers.
 //
-// It knows the cluster only by Kafka's protocol, and the world only through the seam, so tests run it in the simulator. The
-// workloads of simulated runs are not used here, because they read a scenario and the simulator's knowledge of the cluster.
+// It knows the cluster only by Kafka's protocol, and the world only through the seam, so tests run
+// it in the simulator. The workloads of simulated runs are not used here, because they read a
+// scenario and the simulator's knowledge of the cluster.
 //
-// The caller takes the steps in the order of their declarations. Each of them suspends, and ends early if its fiber is cancelled.
-// stop() and remove() may follow a step that has failed.
+// The caller takes the steps in the order of their declarations. Each of them suspends, and ends
+// early if its fiber is cancelled. stop() and remove() may follow a step that has failed.
 #pragma once
 
 #include <cstdint>
@@ -38,8 +40,10 @@ class Verification {
   client::ClientResult<> create_topics();
   /// Returns the topic's value for each of `keys` that the cluster reports.
   std::map<std::string, std::string> topic_settings(const std::vector<std::string>& keys);
-  /// Starts the clients, and waits until each has had a success. The history's time begins with the first write.
-  /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The detail names the client.
+  /// Starts the clients, and waits until each has had a success. The history's time begins with the
+  /// first write.
+  /// Errors: invalid_argument: the cluster denies a client its work; timed_out; cancelled. The
+  /// detail names the client.
   Result<> start();
   /// Ends the load, and waits until each group has committed all records of the topic.
   /// Errors: timed_out; cancelled. The detail names the group.
@@ -58,8 +62,10 @@ class Verification {
   std::vector<TopicPartition> all_partitions() const;
   Result<> wait_for_leaders(Time deadline);
   Result<> form_groups(Time deadline);
-  Result<> wait_until(const std::function<std::string()>& laggard, const char* complaint, Time deadline);
-  void spawn(const std::string& name, const std::function<void(Recording&, const std::string&)>& body);
+  Result<> wait_until(const std::function<std::string()>& laggard, const char* complaint,
+                      Time deadline);
+  void spawn(const std::string& name,
+             const std::function<void(Recording&, const std::string&)>& body);
 
   Plan plan_;
   Recording recording_;

@@ -12,7 +12,8 @@
 namespace faultline::harness {
 namespace {
 
-// The actions deal with the newest users only, so that an attempt often follows a change of the same right.
+// The actions deal with the newest users only, so that an attempt often follows a change of the
+// same right.
 constexpr std::uint64_t users_in_use = 3;
 
 bool is_held(const checkers::Right& right) {
@@ -25,9 +26,10 @@ client::ClientResult<ErrorCode> code_of_first(const Parts& parts) {
   return parts.front().error_code;
 }
 
-/// Sends a request that needs this right on `topic`, and changes nothing. Returns: the topic's error code.
-client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operation operation, const std::string& topic,
-                                        Time deadline) {
+/// Sends a request that needs this right on `topic`, and changes nothing. Returns: the topic's
+/// error code.
+client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operation operation,
+                                        const std::string& topic, Time deadline) {
   const client::CallOptions by_name{.deadline = deadline, .version_max = 12};
   if (operation == acl::Operation::write) {
     protocol::ProduceRequest request;
@@ -62,7 +64,8 @@ Time AccessLoad::deadline() const { return after(env_.clock.now(), own_request_t
 
 SimulatedUser& AccessLoad::sample_user() {
   std::deque<SimulatedUser>& users = state_.security->users();
-  return users[users.size() - 1 - random_.below(std::min<std::uint64_t>(users.size(), users_in_use))];
+  return users[users.size() - 1 -
+               random_.below(std::min<std::uint64_t>(users.size(), users_in_use))];
 }
 
 void AccessLoad::acknowledge(checkers::AccessChange& change, bool succeeded) const {
@@ -74,7 +77,8 @@ void AccessLoad::change_access() {
   const std::uint64_t step = random_.below(40);
   if (step < 3 || cluster.users().empty()) {
     SimulatedUser& user = cluster.add_user();
-    for (const auto operation : {acl::Operation::alter, acl::Operation::write, acl::Operation::read, acl::Operation::create})
+    for (const auto operation : {acl::Operation::alter, acl::Operation::write, acl::Operation::read,
+                                 acl::Operation::create})
       user.acls.push_back({operation, {std::string(to_string(operation)) + " for " + user.name}});
     return change_password(user);
   }
@@ -83,7 +87,8 @@ void AccessLoad::change_access() {
   if (step < 6) return cluster.distrust(user);
   if (step < 7) return delete_password(user);
   if (step < 12) return change_password(user);
-  change_acl(user, user.acls[1 + random_.below(user.acls.size() - 1)]);  // The first ACL is never granted.
+  // The first ACL is never granted.
+  change_acl(user, user.acls[1 + random_.below(user.acls.size() - 1)]);
 }
 
 // After a change without a response, the password is not changed again, because a copy of that
@@ -92,9 +97,12 @@ void AccessLoad::change_password(SimulatedUser& user) {
   checkers::Right* const old = user.passwords.empty() ? nullptr : &user.passwords.back().right;
   if (old != nullptr && !is_held(*old)) return;
   const std::string name = "password " + std::to_string(user.passwords.size()) + " of " + user.name;
-  SimulatedUser::Password& password = user.passwords.emplace_back(SimulatedUser::Password{name, {name, {state_.now()}}});
+  SimulatedUser::Password& password =
+      user.passwords.emplace_back(SimulatedUser::Password{name, {name, {state_.now()}}});
   if (old != nullptr) old->revocation.invoked = state_.now();
-  const bool done = client::UserAdmin(admin_, env_.secrets).set_password({user.name}, password.text, deadline()).has_value();
+  const bool done = client::UserAdmin(admin_, env_.secrets)
+                        .set_password({user.name}, password.text, deadline())
+                        .has_value();
   acknowledge(password.right.grant, done);
   if (old != nullptr) acknowledge(old->revocation, done);
 }
@@ -103,28 +111,33 @@ void AccessLoad::delete_password(SimulatedUser& user) {
   checkers::Right& right = user.passwords.back().right;
   if (!is_held(right)) return;
   right.revocation.invoked = state_.now();
-  acknowledge(right.revocation,
-              client::UserAdmin(admin_, env_.secrets).remove(user.name, sasl::Mechanism::scram_sha_256, deadline()).has_value());
+  acknowledge(right.revocation, client::UserAdmin(admin_, env_.secrets)
+                                    .remove(user.name, sasl::Mechanism::scram_sha_256, deadline())
+                                    .has_value());
 }
 
 /// Grants or revokes the right. A revocation either deletes the right's ACL or adds an ACL that
 /// denies the right.
 void AccessLoad::change_acl(SimulatedUser& user, SimulatedUser::Acl& acl) {
-  acl::Binding binding{.name = user.name, .principal = "User:" + user.name, .host = "*", .operation = acl.operation};
+  acl::Binding binding{
+      .name = user.name, .principal = "User:" + user.name, .host = "*", .operation = acl.operation};
   checkers::Right& right = acl.right;
   if (right.grant.invoked == no_deadline) {
     right.grant.invoked = state_.now();
     return acknowledge(right.grant, admin_.create_acls({binding}, deadline()).has_value());
   }
-  if (right.grant.acknowledged == no_deadline || right.revocation.acknowledged != no_deadline) return;
+  if (right.grant.acknowledged == no_deadline || right.revocation.acknowledged != no_deadline)
+    return;
   right.revocation.invoked = std::min(right.revocation.invoked, state_.now());
   binding.permission = acl::Permission::deny;
-  const bool done =
-      random_.below(2) == 0
-          ? admin_.create_acls({binding}, deadline()).has_value()
-          : admin_
-                .delete_acls({{.name = user.name, .operation = acl.operation, .permission = acl::Permission::allow}}, deadline())
-                .has_value();
+  const bool done = random_.below(2) == 0
+                        ? admin_.create_acls({binding}, deadline()).has_value()
+                        : admin_
+                              .delete_acls({{.name = user.name,
+                                             .operation = acl.operation,
+                                             .permission = acl::Permission::allow}},
+                                           deadline())
+                              .has_value();
   acknowledge(right.revocation, done);
 }
 
@@ -141,17 +154,20 @@ void AccessLoad::try_access() {
 }
 
 /// Returns: nullptr if there is no connection, for whatever reason.
-std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user, const SimulatedUser::Password& password,
+std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user,
+                                                       const SimulatedUser::Password& password,
                                                        const std::string& broker) {
   SecureCluster& cluster = *state_.security;
   std::shared_ptr<client::ClientSecurity>& security = by_password_[password.text];
   if (security == nullptr)
-    security = std::make_shared<client::ClientSecurity>(cluster.credentials(user.name, password.text, user.identity));
+    security = std::make_shared<client::ClientSecurity>(
+        cluster.credentials(user.name, password.text, user.identity));
   const Time started = cluster.servers.last_start(server_id(broker));
   const Time known_until = cluster.servers.known_until(server_id(broker));
-  client::ClientResult<std::unique_ptr<client::Connection>> opened =
-      client::Connection::open(env_, connections_, {broker, broker_port},
-                               {.client_id = node_, .request_timeout = own_request_timeout, .security = security}, deadline());
+  client::ClientResult<std::unique_ptr<client::Connection>> opened = client::Connection::open(
+      env_, connections_, {broker, broker_port},
+      {.client_id = node_, .request_timeout = own_request_timeout, .security = security},
+      deadline());
   // A refused certificate looks much like a broken connection, so only accepted certificates are
   // checked.
   if (!opened && opened.error().code != ErrorCode::sasl_authentication_failed) return nullptr;
@@ -163,25 +179,31 @@ std::unique_ptr<client::Connection> AccessLoad::log_in(const SimulatedUser& user
 }
 
 // Connections are reused, because a broker may cache its authorization decisions per connection.
-void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl, const std::string& broker) {
+void AccessLoad::try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl,
+                         const std::string& broker) {
   std::unique_ptr<client::Connection>& connection = kept_[{user.name, broker}];
-  if (connection == nullptr || !connection->usable()) connection = log_in(user, user.passwords.back(), broker);
+  if (connection == nullptr || !connection->usable())
+    connection = log_in(user, user.passwords.back(), broker);
   if (connection == nullptr) return;
   checkers::ServerKnowledge& servers = state_.security->servers;
   const Time invoked = state_.now();
   const Time known_until = servers.known_until(server_id(broker));
-  const client::ClientResult<ErrorCode> code = ask_for(*connection, acl.operation, user.name, deadline());
+  const client::ClientResult<ErrorCode> code =
+      ask_for(*connection, acl.operation, user.name, deadline());
   if (!code) return state_.check_error(node_, code.error());
-  if (*code == ErrorCode::topic_authorization_failed) return check(acl.right, broker, known_until, false);
+  if (*code == ErrorCode::topic_authorization_failed)
+    return check(acl.right, broker, known_until, false);
   if (*code != ErrorCode::none && *code != ErrorCode::unknown_topic_or_partition) return;
   // The controller authorizes a forwarded request again, and the controller knows all changes.
   check(acl.right, broker, acl.operation == acl::Operation::create ? invoked : known_until, true);
   servers.honoured(server_id(broker), acl.right);
 }
 
-void AccessLoad::check(const checkers::Right& right, const std::string& broker, Time known_until, bool passed) {
+void AccessLoad::check(const checkers::Right& right, const std::string& broker, Time known_until,
+                       bool passed) {
   ++(passed ? state_.security->attempts_passed : state_.security->attempts_refused);
-  state_.report(rule_sets::accesses, check_access(right, {server_id(broker), known_until, state_.now(), passed}));
+  state_.report(rule_sets::accesses,
+                check_access(right, {server_id(broker), known_until, state_.now(), passed}));
 }
 
 }  // namespace faultline::harness

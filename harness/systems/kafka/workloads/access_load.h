@@ -2,8 +2,8 @@
 // users, and renews the servers' certificates. `try_access` sends a request to one broker as one of
 // these users, and passes the response to the checker.
 //
-// The users' requests name topics that do not exist. A broker checks the right first, so its error code tells whether the request
-// has passed, and no request disturbs the records of the scenario.
+// The users' requests name topics that do not exist. A broker checks the right first, so its error
+// code tells whether the request has passed, and no request disturbs the records of the scenario.
 #pragma once
 
 #include <map>
@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "broker/client/admin/admin.h"
-#include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/run_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {
@@ -22,8 +22,14 @@ class AccessLoad {
  public:
   /// `admin` must never send a request twice, because a late copy of a grant would undo the
   /// revocation. All arguments must outlive this object.
-  AccessLoad(Env& env, RunState& state, const std::string& node, client::Admin& admin, RandomStream& random)
-      : env_(env), state_(state), node_(node), admin_(admin), random_(random), connections_(env.tasks) {}
+  AccessLoad(Env& env, RunState& state, const std::string& node, client::Admin& admin,
+             RandomStream& random)
+      : env_(env),
+        state_(state),
+        node_(node),
+        admin_(admin),
+        random_(random),
+        connections_(env.tasks) {}
 
   // Both functions require a secure cluster, and both suspend.
   void change_access();
@@ -37,10 +43,12 @@ class AccessLoad {
   void change_acl(SimulatedUser& user, SimulatedUser::Acl& acl);
   void acknowledge(checkers::AccessChange& change, bool succeeded) const;
 
-  std::unique_ptr<client::Connection> log_in(const SimulatedUser& user, const SimulatedUser::Password& password,
+  std::unique_ptr<client::Connection> log_in(const SimulatedUser& user,
+                                             const SimulatedUser::Password& password,
                                              const std::string& broker);
   void try_acl(const SimulatedUser& user, const SimulatedUser::Acl& acl, const std::string& broker);
-  void check(const checkers::Right& right, const std::string& broker, Time known_until, bool passed);
+  void check(const checkers::Right& right, const std::string& broker, Time known_until,
+             bool passed);
 
   // Constant after construction.
   Env& env_;
@@ -51,7 +59,8 @@ class AccessLoad {
   // Volatile.
   TaskGroup connections_;
   std::map<std::string, std::shared_ptr<client::ClientSecurity>> by_password_;
-  std::map<std::pair<std::string, std::string>, std::unique_ptr<client::Connection>> kept_;  // The open connections, keyed by user and broker.
+  /// The open connections, keyed by user and broker.
+  std::map<std::pair<std::string, std::string>, std::unique_ptr<client::Connection>> kept_;
 };
 
 }  // namespace faultline::harness

@@ -28,7 +28,8 @@ constexpr std::int64_t min_insync_max = 3;
 
 class AdminLoad {
  public:
-  AdminLoad(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t starts)
+  AdminLoad(Env& env, RunState& state, const Admin& spec, const std::string& node,
+            std::uint64_t starts)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -42,7 +43,8 @@ class AdminLoad {
 
   void run() {
     // Finish the topic recreations that an earlier start of this client began.
-    for (const auto& [topic, id] : state_.remade.unfinished(node_)) remake_topic(env_, state_, admin_, node_, topic, id);
+    for (const auto& [topic, id] : state_.remade.unfinished(node_))
+      remake_topic(env_, state_, admin_, node_, topic, id);
     while (!state_.stopping) {
       const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
       if (!sleep_until(after(env_.clock.now(), wait)) || state_.stopping) return;
@@ -51,22 +53,25 @@ class AdminLoad {
   }
 
  private:
-  // A request that is sent twice may take effect twice, the second time at any later moment. The run could then not tell which
-  // value a setting must have.
+  // A request that is sent twice may take effect twice, the second time at any later moment. The
+  // run could then not tell which value a setting must have.
   static client::ClusterConfig without_retries(client::ClusterConfig config) {
     config.retry = {10 * own_request_timeout, 10 * own_request_timeout};
     return config;
   }
   Time deadline() const { return after(env_.clock.now(), own_request_timeout); }
-  std::string sample_topic() { return node_ + "-scratch-" + std::to_string(actions_.below(scratch_topics)); }
+  std::string sample_topic() {
+    return node_ + "-scratch-" + std::to_string(actions_.below(scratch_topics));
+  }
 
   void act(AdminAction action) {
     switch (action) {
       case AdminAction::create_topic: {
         const std::string topic = sample_topic();
         const auto partitions = static_cast<std::int32_t>(actions_.between(1, max_partitions));
-        return told(
-            admin_.create_topic({.name = topic, .partitions = partitions, .replication_factor = 1, .configs = {}}, deadline()));
+        return told(admin_.create_topic(
+            {.name = topic, .partitions = partitions, .replication_factor = 1, .configs = {}},
+            deadline()));
       }
       case AdminAction::change_access: return access_.change_access();
       case AdminAction::try_access: return access_.try_access();
@@ -96,7 +101,9 @@ class AdminLoad {
       case AdminAction::test_cleanup: return test(test_cleanup);
       case AdminAction::test_topic: return test(test_topic);
       case AdminAction::play_script:
-        return test([this](ConformanceTest& one) { return play_script(env_, one, spec_.scripts, config_.connection); });
+        return test([this](ConformanceTest& one) {
+          return play_script(env_, one, spec_.scripts, config_.connection);
+        });
     }
   }
 
@@ -133,12 +140,15 @@ class AdminLoad {
     const std::optional<std::int64_t> start = list(client::earliest_offset, partition);
     const std::optional<std::int64_t> end = list(client::latest_offset, partition);
     if (!start || !end || *end <= *start) return;
-    const std::int64_t offset = *start + static_cast<std::int64_t>(sample % static_cast<std::uint64_t>(*end - *start + 1));
+    const std::int64_t offset =
+        *start + static_cast<std::int64_t>(sample % static_cast<std::uint64_t>(*end - *start + 1));
     std::int64_t& deleted_below = state_.deleted_below[partition];
     deleted_below = std::max(deleted_below, offset);
-    const client::ClientResult<std::int64_t> low = admin_.delete_records(partition, offset, deadline());
+    const client::ClientResult<std::int64_t> low =
+        admin_.delete_records(partition, offset, deadline());
     if (!low) return told(low);
-    if (!life || state_.remade.life(partition.topic) != life) return;  // The request may have reached either the old or the new topic with this name.
+    // The request may have reached either the old or the new topic with this name.
+    if (!life || state_.remade.life(partition.topic) != life) return;
     std::int64_t& gone_below = state_.gone_below[partition];
     gone_below = std::max(gone_below, offset);
   }
@@ -155,7 +165,8 @@ class AdminLoad {
     const std::string topic = sample_partition().topic;
     const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max);
     const std::int64_t minimum = actions_.between(1, min_insync_max);
-    std::vector<client::ConfigChange> changes{{.name = "segment.bytes", .value = std::to_string(bytes)}};
+    std::vector<client::ConfigChange> changes{
+        {.name = "segment.bytes", .value = std::to_string(bytes)}};
     // The progress expected from a majority core assumes that this minimum does not change.
     if (state_.spec.liveness.core == CoreKind::all) {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
@@ -165,11 +176,15 @@ class AdminLoad {
     for (const client::ConfigChange& change : changes) {
       numbers.push_back(state_.settings.begun(topic, change.name, *change.value, env_.clock.now()));
     }
-    const client::ClientResult<> changed = admin_once_.change_configs({client::ResourceType::topic, topic}, changes, deadline());
+    const client::ClientResult<> changed =
+        admin_once_.change_configs({client::ResourceType::topic, topic}, changes, deadline());
 
     auto outcome = SettingChanges::Outcome::confirmed;
-    if (!changed) outcome = changed.error().definite ? SettingChanges::Outcome::refused : SettingChanges::Outcome::unknown;
-    for (const std::size_t number : numbers) state_.settings.ended(number, outcome, env_.clock.now());
+    if (!changed)
+      outcome = changed.error().definite ? SettingChanges::Outcome::refused
+                                         : SettingChanges::Outcome::unknown;
+    for (const std::size_t number : numbers)
+      state_.settings.ended(number, outcome, env_.clock.now());
     told(changed);
   }
 
@@ -177,7 +192,8 @@ class AdminLoad {
   void reassign() {
     const TopicPartition partition = sample_partition();
     std::vector<std::int32_t> brokers;
-    for (const std::string& name : broker_names(state_.scenario)) brokers.push_back(server_id(name));
+    for (const std::string& name : broker_names(state_.scenario))
+      brokers.push_back(server_id(name));
     const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
                                     [&](const Topic& one) { return one.name == partition.topic; });
     const auto wanted = static_cast<std::size_t>(replication_of(state_.scenario, *topic));
@@ -198,22 +214,31 @@ class AdminLoad {
     if (!quorum) return told(quorum);
 
     const std::vector<std::string> names = voter_names(state_.scenario);
-    // A lost directory that was just removed is listed as an observer for a while. Its replacement has more of the log.
-    std::ranges::sort(quorum->observers, {},
-                      [](const auto& one) { return std::tuple(-one.log_end_offset, one.id, one.directory); });
+    // A lost directory that was just removed is listed as an observer for a while. Its replacement
+    // has more of the log.
+    std::ranges::sort(quorum->observers, {}, [](const auto& one) {
+      return std::tuple(-one.log_end_offset, one.id, one.directory);
+    });
     for (const client::QuorumReplica& observer : quorum->observers) {
-      const auto name = std::find_if(names.begin(), names.end(), [&](const auto& one) { return server_id(one) == observer.id; });
+      const auto name = std::find_if(names.begin(), names.end(), [&](const auto& one) {
+        return server_id(one) == observer.id;
+      });
       if (name == names.end()) continue;
-      const auto voter = std::find_if(quorum->voters.begin(), quorum->voters.end(),
-                                      [&](const client::QuorumReplica& one) { return one.id == observer.id; });
-      if (voter != quorum->voters.end()) return told(admin_.remove_voter(voter->id, voter->directory, deadline()));
+      const auto voter =
+          std::find_if(quorum->voters.begin(), quorum->voters.end(),
+                       [&](const client::QuorumReplica& one) { return one.id == observer.id; });
+      if (voter != quorum->voters.end())
+        return told(admin_.remove_voter(voter->id, voter->directory, deadline()));
       state_.asked_to_vote[observer.id] = state_.now();
-      return told(admin_.add_voter({.id = observer.id, .directory = observer.directory, .endpoint = {*name, controller_port}},
+      return told(admin_.add_voter({.id = observer.id,
+                                    .directory = observer.directory,
+                                    .endpoint = {*name, controller_port}},
                                    deadline()));
     }
 
     if (quorum->voters.size() <= 1) return;
-    const client::QuorumReplica& voter = actions_.pick(std::span<const client::QuorumReplica>(quorum->voters));
+    const client::QuorumReplica& voter =
+        actions_.pick(std::span<const client::QuorumReplica>(quorum->voters));
     told(admin_.remove_voter(voter.id, voter.directory, deadline()));
   }
 
@@ -238,7 +263,8 @@ class AdminLoad {
 
 }  // namespace
 
-void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts) {
+void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node,
+               std::uint64_t& starts) {
   AdminLoad(env, state, spec, node, starts++).run();
 }
 

@@ -10,6 +10,7 @@
 namespace faultline::harness {
 
 /// Runs one admin node until the workload stops. `starts` counts the node's starts.
-void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node, std::uint64_t& starts);
+void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node,
+               std::uint64_t& starts);
 
 }  // namespace faultline::harness

@@ -32,17 +32,20 @@ class ClientHistory {
   /// Returns `earlier`, followed by `records` in the history's format.
   PolledRecords polled(std::span<const client::ConsumerRecord> records, PolledRecords earlier = {});
   /// Lists the partitions with their offsets. A partition that is not in `offsets` gets no_offset.
-  std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions, const client::Offsets& offsets = {});
+  std::vector<checkers::LogRecord> listed(const client::PartitionSet& partitions,
+                                          const client::Offsets& offsets = {});
 
   /// Records an assign, a seek or a subscribe that takes no time.
   checkers::OperationId record_positioning(checkers::OperationKind kind, std::int32_t process,
                                            std::span<const checkers::LogRecord> partitions);
   /// Begins a poll that reads the whole partition.
   checkers::OperationId invoke_final_read(std::int32_t process, const TopicPartition& partition);
-  void complete_poll(checkers::OperationId poll, const PolledRecords& given, std::string_view error = {});
+  void complete_poll(checkers::OperationId poll, const PolledRecords& given,
+                     std::string_view error = {});
   void fail_poll(checkers::OperationId poll, std::string_view error);
   /// Requires: the send has one record.
-  void complete_send(checkers::OperationId send, const client::ClientResult<client::Acknowledgement>& result);
+  void complete_send(checkers::OperationId send,
+                     const client::ClientResult<client::Acknowledgement>& result);
 
   checkers::HistoryRecorder recorder;
 };

@@ -24,7 +24,8 @@ bool steps_clocks(const Scenario& scenario) {
   return std::ranges::count(scenario.faults, FaultKind::clock_step, &FaultSpec::kind) > 0;
 }
 
-// A coordinator that has been replaced without knowing it has never heard of the test's group and members.
+// A coordinator that has been replaced without knowing it has never heard of the test's group and
+// members.
 bool proves_nothing(const client::ClientError& error) {
   return error.retriable() || error.is_transport() || error.code == ErrorCode::group_id_not_found ||
          error.code == ErrorCode::unknown_member_id || error.code == ErrorCode::illegal_generation;
@@ -32,8 +33,8 @@ bool proves_nothing(const client::ClientError& error) {
 
 }  // namespace
 
-ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
-                                 RandomStream& stream)
+ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& sender,
+                                 client::Admin& of_node, RandomStream& stream)
     : state(run_state),
       admin(of_node),
       cluster(of_node.cluster()),
@@ -44,17 +45,21 @@ ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::strin
       env_(env) {}
 
 void ConformanceTest::clean_up() {
-  if (state.made_topics.contains(name)) static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
+  if (state.made_topics.contains(name))
+    static_cast<void>(admin.delete_topic(name, after(env_.clock.now(), own_request_timeout)));
 }
 
-client::CallOptions ConformanceTest::soon() const { return {.deadline = after(env_.clock.now(), conformance_call_time)}; }
+client::CallOptions ConformanceTest::soon() const {
+  return {.deadline = after(env_.clock.now(), conformance_call_time)};
+}
 
 ClientResult<> ConformanceTest::pause(Duration at_most) {
   TRY(sleep_until(after(env_.clock.now(), random.between(Duration{}, at_most))));
   return {};
 }
 
-ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant, std::string_view what) {
+ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant,
+                                       std::string_view what) {
   state.run.count(rule_sets::responses);
   if (holds) return {};
   state.report({{.anomaly = std::string(checkers::anomaly::wrong_response),
@@ -63,15 +68,19 @@ ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant, std
   return Error(Errc::cancelled);
 }
 
-ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome, std::initializer_list<ErrorCode> codes,
+ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome,
+                                             std::initializer_list<ErrorCode> codes,
                                              std::string_view variant, std::string_view what) {
   const bool is_expected = !outcome && std::ranges::count(codes, outcome.error().code) > 0;
   if (!outcome && !is_expected && proves_nothing(outcome.error())) return outcome;
-  return expect(is_expected, variant, std::string(what) + ", and got " + (outcome ? "no error" : to_string(outcome.error())));
+  return expect(
+      is_expected, variant,
+      std::string(what) + ", and got " + (outcome ? "no error" : to_string(outcome.error())));
 }
 
-ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string_view what,
-                                           const std::function<ClientResult<bool>()>& has_happened) {
+ClientResult<> ConformanceTest::eventually(
+    std::string_view variant, std::string_view what,
+    const std::function<ClientResult<bool>()>& has_happened) {
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
     const ClientResult<bool> response = has_happened();
     if (!response && !response.error().retriable()) return response.error();
@@ -85,21 +94,27 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
 
   if (!steps_clocks(state.scenario)) {
     state.report({{.anomaly = std::string(checkers::anomaly::never_happened),
-                   .sentence = checkers::say("in {}, {} expected that {}; that had not happened {} s after the healing", name,
-                                             node, what, promised_within / 1s),
+                   .sentence = checkers::say(
+                       "in {}, {} expected that {}; that had not happened {} s after the healing",
+                       name, node, what, promised_within / 1s),
                    .variant = std::string(variant)}});
   }
   return Error(Errc::cancelled);
 }
 
-ClientResult<> ConformanceTest::create_topic(std::int32_t partitions, std::map<std::string, std::string> configs) {
-  const auto replicas = static_cast<std::int16_t>(random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
+ClientResult<> ConformanceTest::create_topic(std::int32_t partitions,
+                                             std::map<std::string, std::string> configs) {
+  const auto replicas = static_cast<std::int16_t>(
+      random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
   state.made_topics[name] = configs;
-  return admin.create_topic({name, partitions, replicas, std::move(configs)}, after(env_.clock.now(), own_request_timeout));
+  return admin.create_topic({name, partitions, replicas, std::move(configs)},
+                            after(env_.clock.now(), own_request_timeout));
 }
 
-ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, const std::optional<std::string>& value,
-                                                    const client::BatchNumber& number, protocol::Version version_max) {
+ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key,
+                                                    const std::optional<std::string>& value,
+                                                    const client::BatchNumber& number,
+                                                    protocol::Version version_max) {
   client::ProducerRecord record;
   record.key = Slice::copy_of(key);
   if (value) record.value = Slice::copy_of(*value);
@@ -112,7 +127,8 @@ ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, cons
   request.timeout_ms = client::wire_milliseconds(own_request_timeout);
   request.topic_data.push_back({name, {}});
   request.topic_data.back().partition_data.push_back(
-      {0, TRY(client::encode_batch(std::span(&record, 1), protocol::Codec::none, number, is_transactional))});
+      {0, TRY(client::encode_batch(std::span(&record, 1), protocol::Codec::none, number,
+                                   is_transactional))});
 
   const client::Leader leader = TRY(cluster.leader(partition, soon().deadline));
   const auto response = TRY(cluster.call(leader.broker, request, {soon().deadline, version_max}));
@@ -120,13 +136,16 @@ ClientResult<std::int64_t> ConformanceTest::produce(const std::string& key, cons
   if (written.error_code == ErrorCode::none) return written.base_offset;
 
   const bool is_unknown_there = written.error_code == ErrorCode::unknown_topic_or_partition;
-  if (is_unknown_there || written.error_code == ErrorCode::not_leader_or_follower) cluster.mark_stale(name);
-  const bool is_before_append = is_unknown_there || written.error_code == ErrorCode::not_enough_replicas ||
+  if (is_unknown_there || written.error_code == ErrorCode::not_leader_or_follower)
+    cluster.mark_stale(name);
+  const bool is_before_append = is_unknown_there ||
+                                written.error_code == ErrorCode::not_enough_replicas ||
                                 written.error_code == ErrorCode::concurrent_transactions;
   return client::ClientError(written.error_code, name).indefinite_if(!is_before_append);
 }
 
-ClientResult<std::int64_t> ConformanceTest::write(const std::string& key, const std::optional<std::string>& value) {
+ClientResult<std::int64_t> ConformanceTest::write(const std::string& key,
+                                                  const std::optional<std::string>& value) {
   return cluster.retrying(soon().deadline, [&] { return produce(key, value); }, had_no_effect);
 }
 
@@ -139,7 +158,8 @@ ClientResult<std::optional<std::string>> ConformanceTest::keys_below(std::int64_
   client::Consumer consumer(env_, config, name + "-" + std::to_string(random.next()));
   consumer.assign({partition});
   std::string keys;
-  for (const Time deadline = after(env_.clock.now(), own_request_timeout); env_.clock.now() < deadline;) {
+  for (const Time deadline = after(env_.clock.now(), own_request_timeout);
+       env_.clock.now() < deadline;) {
     const client::Polled polled = TRY(consumer.poll(conformance_poll_interval));
     for (const client::ConsumerRecord& record : polled.records) keys += as_text(*record.key);
     if (consumer.position(partition) >= end) return std::optional(keys);

@@ -1,4 +1,5 @@
-// Conformance tests: a client sends single requests as no well-behaved library would, and checks each response.
+// Conformance tests: a client sends single requests as no well-behaved library would, and checks
+// each response.
 //
 // The client stays silent, keeps what it should revoke, comes back as a zombie, repeats and skips
 // sequence numbers, and mixes plain commits with transactional commits. Each test has its own
@@ -32,7 +33,8 @@ class ConformanceTest {
   template <class T = void>
   using Step = client::ClientResult<T>;
 
-  ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node, RandomStream& random);
+  ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
+                  RandomStream& random);
   /// Deletes the test's topic, if that succeeds immediately.
   void clean_up();
 
@@ -43,22 +45,28 @@ class ConformanceTest {
   Step<> expect(bool holds, std::string_view variant, std::string_view what);
   /// `outcome` must be one of `codes`. A transient error ends the test without a verdict.
   template <class T>
-  Step<> expect_refusal(const Step<T>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
-                        std::string_view what) {
+  Step<> expect_refusal(const Step<T>& outcome, std::initializer_list<protocol::ErrorCode> codes,
+                        std::string_view variant, std::string_view what) {
     return expect_error(outcome ? Step<>() : Step<>(outcome.error()), codes, variant, what);
   }
   /// Polls `has_happened` until it returns true. A transient error counts as false.
-  Step<> eventually(std::string_view variant, std::string_view what, const std::function<Step<bool>()>& has_happened);
+  Step<> eventually(std::string_view variant, std::string_view what,
+                    const std::function<Step<bool>()>& has_happened);
 
   /// Sends `request` once. Retries only after transient errors that prove that the request had no
   /// effect.
   template <class Request, class ErrorOf = client::TopLevelError>
   Step<client::ResponseTo<Request>> once(client::Coordinator& coordinator, const Request& request,
-                                         protocol::Version version_max = client::highest_version, ErrorOf error_of = {}) {
+                                         protocol::Version version_max = client::highest_version,
+                                         ErrorOf error_of = {}) {
     const client::CallOptions options{.deadline = soon().deadline, .version_max = version_max};
-    return cluster.retrying(options.deadline, [&] { return coordinator.call(request, options, error_of); }, had_no_effect);
+    return cluster.retrying(
+        options.deadline, [&] { return coordinator.call(request, options, error_of); },
+        had_no_effect);
   }
-  static bool had_no_effect(const client::ClientError& error) { return error.retriable() && error.definite; }
+  static bool had_no_effect(const client::ClientError& error) {
+    return error.retriable() && error.definite;
+  }
 
   // These functions use the test's topic and its first partition.
 
@@ -66,7 +74,8 @@ class ConformanceTest {
   /// Sends one record once with acks=all, and returns its offset. A batch with a producer id is
   /// transactional.
   Step<std::int64_t> produce(const std::string& key, const std::optional<std::string>& value,
-                             const client::BatchNumber& number = {}, protocol::Version version_max = 12);
+                             const client::BatchNumber& number = {},
+                             protocol::Version version_max = 12);
   /// Like produce(), but retries after errors that prove that the write had no effect.
   Step<std::int64_t> write(const std::string& key, const std::optional<std::string>& value);
   /// Returns the keys of the committed records from the start of the log, or nothing if a consumer
@@ -82,8 +91,8 @@ class ConformanceTest {
   const std::string& node;
 
  private:
-  Step<> expect_error(const Step<>& outcome, std::initializer_list<protocol::ErrorCode> codes, std::string_view variant,
-                      std::string_view what);
+  Step<> expect_error(const Step<>& outcome, std::initializer_list<protocol::ErrorCode> codes,
+                      std::string_view variant, std::string_view what);
 
   Env& env_;
 };

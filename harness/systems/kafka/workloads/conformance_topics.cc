@@ -15,12 +15,14 @@ using client::ClientResult;
 using protocol::ErrorCode;
 
 // Each letter is the key of a record, and a capital is a tombstone. Returns: the end of the log.
-ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view letters, std::size_t value_bytes = 8) {
+ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view letters,
+                                      std::size_t value_bytes = 8) {
   std::int64_t last = -1;
   for (const char letter : letters) {
     const bool deletes = letter < 'a';
     const std::string key(1, deletes ? static_cast<char>(letter - 'A' + 'a') : letter);
-    last = TRY(test.write(key, deletes ? std::nullopt : std::optional(std::string(value_bytes, '.'))));
+    last =
+        TRY(test.write(key, deletes ? std::nullopt : std::optional(std::string(value_bytes, '.'))));
     TRY(test.pause(40ms));
   }
   return last + 1;
@@ -28,22 +30,27 @@ ClientResult<std::int64_t> write_keys(ConformanceTest& test, std::string_view le
 
 // Waits until a consumer gets keys that `is_final` accepts. Until then, every read must return the
 // keys in `kept`, in order.
-ClientResult<> await_keys(ConformanceTest& test, std::int64_t end, std::string_view variant, std::string_view what,
-                          std::string_view kept, const std::function<bool(const std::string& keys)>& is_final) {
+ClientResult<> await_keys(ConformanceTest& test, std::int64_t end, std::string_view variant,
+                          std::string_view what, std::string_view kept,
+                          const std::function<bool(const std::string& keys)>& is_final) {
   return test.eventually(variant, what, [&]() -> ClientResult<bool> {
     const std::optional<std::string> keys = TRY(test.keys_below(end));
     if (!keys) return false;
     std::size_t found = 0;
     for (const char key : *keys) found += found < kept.size() && key == kept[found] ? 1u : 0u;
-    TRY(test.expect(found == kept.size(), variant, "the records '" + std::string(kept) + "' stay; it read '" + *keys + "'"));
+    TRY(test.expect(found == kept.size(), variant,
+                    "the records '" + std::string(kept) + "' stay; it read '" + *keys + "'"));
     return is_final(*keys);
   });
 }
 
 ClientResult<> test_compaction(ConformanceTest& test) {
-  TRY(test.create_topic(1, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "200"}}));
+  TRY(test.create_topic(1, {{"cleanup.policy", "compact"},
+                            {"max.compaction.lag.ms", "100"},
+                            {"delete.retention.ms", "200"}}));
   const std::int64_t end = TRY(write_keys(test, "abcaBdcDz"));
-  return await_keys(test, end, "compaction", "compaction leaves the last record of each key, and no tombstone", "acz",
+  return await_keys(test, end, "compaction",
+                    "compaction leaves the last record of each key, and no tombstone", "acz",
                     [](const std::string& keys) { return keys == "acz"; });
 }
 
@@ -56,28 +63,33 @@ ClientResult<> test_compaction_waits(ConformanceTest& test) {
                             {"min.compaction.lag.ms", keeps_all ? "3600000" : "0"}}));
   const std::int64_t end = TRY(write_keys(test, "abaBcyz", 700));
   if (keeps_all) TRY(test.pause(2s));
-  return await_keys(test, end, "compaction-lag", "dirty segments are compacted", keeps_all ? "ababcyz" : "abcyz",
+  return await_keys(test, end, "compaction-lag", "dirty segments are compacted",
+                    keeps_all ? "ababcyz" : "abcyz",
                     [&](const std::string& keys) { return keeps_all || keys == "abcyz"; });
 }
 
 ClientResult<> test_retention_by_size(ConformanceTest& test) {
   TRY(test.create_topic(1, {{"segment.bytes", "1024"}, {"retention.bytes", "2000"}}));
-  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));  // Each record gets its own segment, and retention keeps three segments.
-  return await_keys(test, end, "retention-bytes", "retention deletes the segments beyond retention.bytes", "efg",
+  // Each record gets its own segment, and retention keeps three segments.
+  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));
+  return await_keys(test, end, "retention-bytes",
+                    "retention deletes the segments beyond retention.bytes", "efg",
                     [](const std::string& keys) { return keys == "efg"; });
 }
 
 ClientResult<> test_retention_by_time(ConformanceTest& test) {
   TRY(test.create_topic(1, {{"retention.ms", "300"}}));
   const std::int64_t end = TRY(write_keys(test, "abc"));
-  return await_keys(test, end, "retention-time", "retention deletes the records that are older than retention.ms", "",
+  return await_keys(test, end, "retention-time",
+                    "retention deletes the records that are older than retention.ms", "",
                     [](const std::string& keys) { return keys.empty(); });
 }
 
 class TopicTest {
  public:
   explicit TopicTest(ConformanceTest& test) : test_(test), admin_(test.admin), groups_(test.admin) {
-    for (const std::string& name : broker_names(test.state.scenario)) brokers_.push_back(server_id(name));
+    for (const std::string& name : broker_names(test.state.scenario))
+      brokers_.push_back(server_id(name));
   }
 
   ClientResult<> run() {
@@ -88,33 +100,41 @@ class TopicTest {
     const std::vector<std::int32_t> before =
         TRY(await_replicas("partitions", "a topic has the partitions that it was given", {}));
     TRY(move(before));
-    TRY(await_keys(test_, end, "moved-records", "a partition can be read after a move", "abc", [](const auto&) { return true; }));
+    TRY(await_keys(test_, end, "moved-records", "a partition can be read after a move", "abc",
+                   [](const auto&) { return true; }));
     TRY(admin_.delete_topic(test_.name, deadline()));
-    return test_.eventually("deleted-topic", "a deleted topic is gone, and so are its offsets", [this]() -> ClientResult<bool> {
-      return !TRY(admin_.list_topics(deadline())).contains(test_.name) && TRY(groups_.offsets(test_.name, deadline())).empty();
-    });
+    return test_.eventually("deleted-topic", "a deleted topic is gone, and so are its offsets",
+                            [this]() -> ClientResult<bool> {
+                              return !TRY(admin_.list_topics(deadline())).contains(test_.name) &&
+                                     TRY(groups_.offsets(test_.name, deadline())).empty();
+                            });
   }
 
  private:
   Time deadline() const { return after(test_.cluster.clock().now(), own_request_timeout); }
 
   ClientResult<> reassign(const std::optional<std::vector<std::int32_t>>& replicas) {
-    return TRY(admin_.alter_reassignments({{test_.partition, replicas}}, deadline())).at(test_.partition);
+    return TRY(admin_.alter_reassignments({{test_.partition, replicas}}, deadline()))
+        .at(test_.partition);
   }
 
   // Waits until all replicas are in sync. If `wanted` is not empty, the first partition's replica
   // list must also equal one of its entries.
-  ClientResult<std::vector<std::int32_t>> await_replicas(std::string_view variant, std::string_view what,
-                                                         const std::vector<std::vector<std::int32_t>>& wanted) {
+  ClientResult<std::vector<std::int32_t>> await_replicas(
+      std::string_view variant, std::string_view what,
+      const std::vector<std::vector<std::int32_t>>& wanted) {
     std::vector<std::int32_t> replicas;
     TRY(test_.eventually(variant, what, [&]() -> ClientResult<bool> {
       const client::TopicMetadata topic = TRY(admin_.describe_topic(test_.name, deadline()));
       const auto is_whole = [](const auto& one) {
         return one.second.leader >= 0 && one.second.isr.size() == one.second.replicas.size();
       };
-      if (topic.partitions.size() != 3 || !std::ranges::all_of(topic.partitions, is_whole)) return false;
+      if (topic.partitions.size() != 3 || !std::ranges::all_of(topic.partitions, is_whole))
+        return false;
       replicas = topic.partitions.at(0).replicas;
-      const auto is_it = [&](const auto& one) { return std::ranges::is_permutation(one, replicas); };
+      const auto is_it = [&](const auto& one) {
+        return std::ranges::is_permutation(one, replicas);
+      };
       return wanted.empty() || std::ranges::any_of(wanted, is_it);
     }));
     return replicas;
@@ -123,18 +143,23 @@ class TopicTest {
   // The number of replicas may change. A move may be cancelled while it is under way.
   ClientResult<> move(const std::vector<std::int32_t>& before) {
     std::vector<std::int32_t> target = brokers_;
-    for (std::size_t i = 0; i + 1 < target.size(); ++i) std::swap(target[i], target[i + test_.random.below(target.size() - i)]);
+    for (std::size_t i = 0; i + 1 < target.size(); ++i)
+      std::swap(target[i], target[i + test_.random.below(target.size() - i)]);
     target.resize(1 + test_.random.below(std::min<std::size_t>(target.size(), 3)));
     TRY(reassign(target));
     std::vector<std::vector<std::int32_t>> wanted{target};
     if (test_.random.chance({1, 3})) {
       ClientResult<> cancelled = reassign(std::nullopt);
-      if (!cancelled && cancelled.error().code != ErrorCode::no_reassignment_in_progress) return cancelled;
-      // The client may have sent the request twice, so a refusal does not prove that the move had ended.
+      if (!cancelled && cancelled.error().code != ErrorCode::no_reassignment_in_progress)
+        return cancelled;
+      // The client may have sent the request twice, so a refusal does not prove that the move had
+      // ended.
       if (cancelled) wanted.clear();
       wanted.push_back(before);
     }
-    TRY(await_replicas("move", "a move ends with the replicas that were asked for, or with the old ones if it was cancelled",
+    TRY(await_replicas("move",
+                       "a move ends with the replicas that were asked for, or with the old ones if "
+                       "it was cancelled",
                        wanted));
     return {};
   }
@@ -148,7 +173,8 @@ class TopicTest {
 }  // namespace
 
 ClientResult<> test_cleanup(ConformanceTest& test) {
-  constexpr std::array tests{test_compaction, test_compaction_waits, test_retention_by_size, test_retention_by_time};
+  constexpr std::array tests{test_compaction, test_compaction_waits, test_retention_by_size,
+                             test_retention_by_time};
   return tests[test.random.below(tests.size())](test);
 }
 

@@ -28,7 +28,8 @@ class RawTransaction {
 
   ClientResult<> init(Duration timeout) {
     const auto given =
-        TRY(test_.once(coordinator_, protocol::InitProducerIdRequest{test_.name, client::wire_milliseconds(timeout)}));
+        TRY(test_.once(coordinator_, protocol::InitProducerIdRequest{
+                                         test_.name, client::wire_milliseconds(timeout)}));
     epoch_ = {given.producer_id, given.producer_epoch, 0};
     return {};
   }
@@ -41,7 +42,9 @@ class RawTransaction {
     request.v3_and_below_producer_epoch = epoch_.producer_epoch;
     request.v3_and_below_topics.push_back({test_.name, {0}});
     const auto error_of = [](const protocol::AddPartitionsToTxnResponse& response) {
-      return response.results_by_topic_v3_and_below.at(0).results_by_partition.at(0).partition_error_code;
+      return response.results_by_topic_v3_and_below.at(0)
+          .results_by_partition.at(0)
+          .partition_error_code;
     };
     TRY(test_.once(coordinator_, request, 3, error_of));
     return {};
@@ -49,14 +52,17 @@ class RawTransaction {
 
   // The key of the record is its sequence number.
   ClientResult<std::int64_t> produce(std::int32_t sequence) {
-    return test_.produce(std::to_string(sequence), "value", {epoch_.producer_id, epoch_.producer_epoch, sequence},
+    return test_.produce(std::to_string(sequence), "value",
+                         {epoch_.producer_id, epoch_.producer_epoch, sequence},
                          is_version_1_ ? 11 : 12);
   }
 
-  ClientResult<> commit_offsets(client::Coordinator& of_group, protocol::TxnOffsetCommitRequest request) {
+  ClientResult<> commit_offsets(client::Coordinator& of_group,
+                                protocol::TxnOffsetCommitRequest request) {
     if (is_version_1_) {
       TRY(test_.once(coordinator_,
-                     protocol::AddOffsetsToTxnRequest{test_.name, epoch_.producer_id, epoch_.producer_epoch, request.group_id}));
+                     protocol::AddOffsetsToTxnRequest{test_.name, epoch_.producer_id,
+                                                      epoch_.producer_epoch, request.group_id}));
     }
     request.transactional_id = test_.name;
     request.producer_id = epoch_.producer_id;
@@ -66,8 +72,10 @@ class RawTransaction {
   }
 
   ClientResult<> end(bool commits) {
-    const protocol::EndTxnRequest request{test_.name, epoch_.producer_id, epoch_.producer_epoch, commits};
-    const protocol::EndTxnResponse ended = TRY(test_.once(coordinator_, request, is_version_1_ ? 4 : 5));
+    const protocol::EndTxnRequest request{test_.name, epoch_.producer_id, epoch_.producer_epoch,
+                                          commits};
+    const protocol::EndTxnResponse ended =
+        TRY(test_.once(coordinator_, request, is_version_1_ ? 4 : 5));
     if (!is_version_1_) epoch_ = {ended.producer_id, ended.producer_epoch, 0};
     return {};
   }
@@ -96,28 +104,38 @@ class TransactionTest {
     if (end == End::be_fenced) TRY(transaction_.init(10min));
 
     std::string keys;
-    TRY(test_.eventually("transaction-end", "a transaction that was ended or has timed out gets its marker",
+    TRY(test_.eventually("transaction-end",
+                         "a transaction that was ended or has timed out gets its marker",
                          [&]() -> ClientResult<bool> {
                            const std::optional<std::string> read = TRY(test_.keys_below(last + 1));
                            keys = read.value_or("");
                            return read.has_value();
                          }));
     TRY(test_.expect(keys == (end == End::commit ? "01" : ""), "visibility",
-                     "a consumer gets the records of a transaction once, and only if it has committed; it got '" + keys + "'"));
+                     "a consumer gets the records of a transaction once, and only if it has "
+                     "committed; it got '" +
+                         keys + "'"));
 
     return come_late(zombie, end == End::commit);
   }
 
  private:
-  // A request that follows a refused one in a pipeline is sent at once, and so reaches the same process (KAFKA-14920).
+  // A request that follows a refused one in a pipeline is sent at once, and so reaches the same
+  // process (KAFKA-14920).
   ClientResult<std::int64_t> write_first() {
     for (const Time deadline = test_.soon().deadline;;) {
       ClientResult<std::int64_t> first = transaction_.produce(0);
-      if (first || !ConformanceTest::had_no_effect(first.error()) || test_.cluster.clock().now() >= deadline) return first;
-      if (first.error().code == ErrorCode::not_enough_replicas || first.error().code == ErrorCode::concurrent_transactions) {
+      if (first || !ConformanceTest::had_no_effect(first.error()) ||
+          test_.cluster.clock().now() >= deadline)
+        return first;
+      if (first.error().code == ErrorCode::not_enough_replicas ||
+          first.error().code == ErrorCode::concurrent_transactions) {
         ClientResult<std::int64_t> second = transaction_.produce(1);
-        TRY(test_.expect(!second, "overtaken", "a batch is refused while the one before it has to be sent again"));
-        if (!second.error().definite && second.error().code != ErrorCode::out_of_order_sequence_number) return second;
+        TRY(test_.expect(!second, "overtaken",
+                         "a batch is refused while the one before it has to be sent again"));
+        if (!second.error().definite &&
+            second.error().code != ErrorCode::out_of_order_sequence_number)
+          return second;
       }
       TRY(test_.pause(100ms));
     }
@@ -129,20 +147,26 @@ class TransactionTest {
     TRY(test_.pause(300ms));
     const std::int64_t second = TRY(transaction_.produce(1));
     TRY(test_.pause(300ms));
-    TRY(test_.expect(TRY(transaction_.produce(0)) == first, "repeated-batch", "a repeated batch gets its first offset"));
-    TRY(test_.expect_refusal(transaction_.produce(3),
-                             {ErrorCode::out_of_order_sequence_number, ErrorCode::invalid_producer_epoch}, "gap",
-                             "a batch after a gap is refused"));
+    TRY(test_.expect(TRY(transaction_.produce(0)) == first, "repeated-batch",
+                     "a repeated batch gets its first offset"));
+    TRY(test_.expect_refusal(
+        transaction_.produce(3),
+        {ErrorCode::out_of_order_sequence_number, ErrorCode::invalid_producer_epoch}, "gap",
+        "a batch after a gap is refused"));
     return second;
   }
 
   ClientResult<> come_late(RawTransaction& zombie, bool has_committed) {
     TRY(test_.expect_refusal(zombie.produce(2),
-                             {ErrorCode::invalid_producer_epoch, ErrorCode::transaction_abortable, ErrorCode::invalid_txn_state},
-                             "late-batch", "a batch that comes after the end of its transaction is refused"));
+                             {ErrorCode::invalid_producer_epoch, ErrorCode::transaction_abortable,
+                              ErrorCode::invalid_txn_state},
+                             "late-batch",
+                             "a batch that comes after the end of its transaction is refused"));
     return test_.expect_refusal(zombie.end(!has_committed),
-                                {ErrorCode::invalid_txn_state, ErrorCode::producer_fenced, ErrorCode::invalid_producer_epoch},
-                                "other-end", "a transaction that has ended cannot end in the other way");
+                                {ErrorCode::invalid_txn_state, ErrorCode::producer_fenced,
+                                 ErrorCode::invalid_producer_epoch},
+                                "other-end",
+                                "a transaction that has ended cannot end in the other way");
   }
 
   ConformanceTest& test_;
@@ -183,7 +207,8 @@ class OffsetsTest {
   static constexpr std::int64_t steps = 6;
 
   ClientResult<> commit_plainly(std::int64_t offset) {
-    const auto request = client::commit_request<protocol::OffsetCommitRequest>(outsider_, {{partition_, offset}});
+    const auto request =
+        client::commit_request<protocol::OffsetCommitRequest>(outsider_, {{partition_, offset}});
     const auto version = static_cast<protocol::Version>(test_.random.between(2, 9));
     TRY(test_.once(coordinator_, request, version, client::FirstPartitionError()));
     committed_ = if_it_commits_ = offset;
@@ -192,7 +217,8 @@ class OffsetsTest {
 
   ClientResult<> commit_in_transaction(std::int64_t offset) {
     TRY(transaction_.commit_offsets(coordinator_,
-                                    client::commit_request<protocol::TxnOffsetCommitRequest>(outsider_, {{partition_, offset}})));
+                                    client::commit_request<protocol::TxnOffsetCommitRequest>(
+                                        outsider_, {{partition_, offset}})));
     is_open_ = true;
     if_it_commits_ = offset;
     return {};
@@ -203,10 +229,11 @@ class OffsetsTest {
     TRY(transaction_.end(commits));
     is_open_ = false;
     committed_ = if_it_commits_ = commits ? if_it_commits_ : committed_;
-    return test_.eventually("stable-offset", "an offset is stable after its transaction", [this]() -> ClientResult<bool> {
-      TRY(fetch(true));
-      return true;
-    });
+    return test_.eventually("stable-offset", "an offset is stable after its transaction",
+                            [this]() -> ClientResult<bool> {
+                              TRY(fetch(true));
+                              return true;
+                            });
   }
 
   ClientResult<std::int64_t> fetch(bool stable) {
@@ -215,7 +242,8 @@ class OffsetsTest {
     request.topics = {{partition_.topic, {partition_.partition}}};
     request.require_stable = stable;
     const auto error_of = [](const protocol::OffsetFetchResponse& response) {
-      return response.error_code != ErrorCode::none ? response.error_code : client::FirstPartitionError()(response);
+      return response.error_code != ErrorCode::none ? response.error_code
+                                                    : client::FirstPartitionError()(response);
     };
     const auto fetched = TRY(coordinator_.call(request, {test_.soon().deadline, 7}, error_of));
     return fetched.topics.at(0).partitions.at(0).committed_offset;
@@ -228,11 +256,12 @@ class OffsetsTest {
       TRY(test_.expect_refusal(fetch(true), {ErrorCode::unstable_offset_commit}, "unstable-offset",
                                "an offset is not stable while a transaction may change it"));
     }
-    const std::int64_t found =
-        TRY(is_open_ ? fetch(false) : test_.cluster.retrying(test_.soon().deadline, [this] { return fetch(true); }));
-    return test_.expect(
-        found == committed_, "offset",
-        "the last commit counts, which was " + std::to_string(committed_) + "; it found " + std::to_string(found));
+    const std::int64_t found = TRY(
+        is_open_ ? fetch(false)
+                 : test_.cluster.retrying(test_.soon().deadline, [this] { return fetch(true); }));
+    return test_.expect(found == committed_, "offset",
+                        "the last commit counts, which was " + std::to_string(committed_) +
+                            "; it found " + std::to_string(found));
   }
 
   // Constant after construction.

@@ -17,7 +17,8 @@ using checkers::OperationKind;
 
 class ConsumerLoad {
  public:
-  ConsumerLoad(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t starts)
+  ConsumerLoad(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+               std::uint64_t starts)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -47,10 +48,13 @@ class ConsumerLoad {
 
   client::ConsumerConfig config() const {
     client::ConsumerConfig config;
-    config.cluster = state_.application_config(node_, times_of(state_.scenario, Group()).request + spec_.max_wait);
-    config.offset_reset = client::OffsetReset::none;  // An offset reset that the history does not record would look like lost records.
+    config.cluster = state_.application_config(
+        node_, times_of(state_.scenario, Group()).request + spec_.max_wait);
+    // An offset reset that the history does not record would look like lost records.
+    config.offset_reset = client::OffsetReset::none;
     const std::int64_t racks = state_.spec.cluster.racks.high;
-    if (racks > 0 && !is_like_kafka(state_.scenario)) config.rack = "rack-" + std::to_string(process_ % racks);
+    if (racks > 0 && !is_like_kafka(state_.scenario))
+      config.rack = "rack-" + std::to_string(process_ % racks);
     if (reads_committed()) config.isolation = client::Isolation::read_committed;
     config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);
     config.fetch_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
@@ -61,10 +65,12 @@ class ConsumerLoad {
 
   void assign() {
     std::vector<LogRecord> records;
-    for (const TopicPartition& partition : partitions_) records.push_back({state_.history_partition(partition)});
+    for (const TopicPartition& partition : partitions_)
+      records.push_back({state_.history_partition(partition)});
     state_.record_positioning(OperationKind::assign, process_, records);
     consumer_.assign(partitions_);
-    const client::Position start = spec_.start == StartAt::earliest ? client::Position::earliest() : client::Position::latest();
+    const client::Position start = spec_.start == StartAt::earliest ? client::Position::earliest()
+                                                                    : client::Position::latest();
     for (const TopicPartition& partition : partitions_) consumer_.seek(partition, start);
   }
 
@@ -94,7 +100,8 @@ class ConsumerLoad {
       Uuid& last = read_from_.try_emplace(record.partition, record.topic_id).first->second;
       if (std::exchange(last, record.topic_id) == record.topic_id) continue;
       changed = true;
-      std::int64_t& entered_at = state_.entered_at[state_.history_partition(record.partition, record.topic_id)];
+      std::int64_t& entered_at =
+          state_.entered_at[state_.history_partition(record.partition, record.topic_id)];
       entered_at = std::max(entered_at, record.offset);
     }
     return changed;
@@ -109,8 +116,9 @@ class ConsumerLoad {
       if (sent == resumes_at_.end()) continue;
       if (sent->second != record.offset && !state_.remade.any()) {
         state_.unexpected_error(node_, "wrong-position",
-                        "sent to offset " + std::to_string(sent->second) + " of " + to_string(record.partition) +
-                            ", the consumer goes on at " + std::to_string(record.offset));
+                                "sent to offset " + std::to_string(sent->second) + " of " +
+                                    to_string(record.partition) + ", the consumer goes on at " +
+                                    std::to_string(record.offset));
       }
       resumes_at_.erase(sent);
     }
@@ -129,12 +137,15 @@ class ConsumerLoad {
   }
 
   void seek(const TopicPartition& partition, client::Position position, std::int64_t offset) {
-    state_.record_positioning(OperationKind::seek, process_, state_.positions_in(partition, offset));
+    state_.record_positioning(OperationKind::seek, process_,
+                              state_.positions_in(partition, offset));
     consumer_.seek(partition, position);
   }
 
   Time sample_next_seek() {
-    return spec_.seek_every == Duration{} ? no_deadline : after(env_.clock.now(), seeks_.exponential(spec_.seek_every));
+    return spec_.seek_every == Duration{}
+               ? no_deadline
+               : after(env_.clock.now(), seeks_.exponential(spec_.seek_every));
   }
 
   void seek_somewhere() {
@@ -142,9 +153,11 @@ class ConsumerLoad {
     const std::optional<std::int64_t> position = consumer_.position(partition);
     const std::uint64_t sample = seeks_.next();
     if (!position) return;
-    const auto offset = static_cast<std::int64_t>(sample % (static_cast<std::uint64_t>(*position) + 1));
+    const auto offset =
+        static_cast<std::int64_t>(sample % (static_cast<std::uint64_t>(*position) + 1));
     seek(partition, client::Position::offset(offset), offset);
-    const bool has_holes = compacts(state_.scenario, partition.topic) || has_transactions(state_.scenario, partition.topic);
+    const bool has_holes = compacts(state_.scenario, partition.topic) ||
+                           has_transactions(state_.scenario, partition.topic);
     if (!has_holes) resumes_at_[partition] = offset;
   }
 
@@ -159,13 +172,16 @@ class ConsumerLoad {
   RandomStream pauses_;
   RandomStream seeks_;
   client::Consumer consumer_;
-  std::map<TopicPartition, Uuid> read_from_;  // The topic id of the last record read from each partition.
-  std::map<TopicPartition, std::int64_t> resumes_at_;  // The seek targets from which the consumer has not resumed yet.
+  // The topic id of the last record read from each partition.
+  std::map<TopicPartition, Uuid> read_from_;
+  // The seek targets from which the consumer has not resumed yet.
+  std::map<TopicPartition, std::int64_t> resumes_at_;
 };
 
 }  // namespace
 
-void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts) {
+void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+                  std::uint64_t& starts) {
   ConsumerLoad(env, state, spec, node, starts++).run();
 }
 

@@ -9,6 +9,7 @@
 namespace faultline::harness {
 
 /// Runs one consumer node until the workload stops. `starts` counts the node's starts.
-void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node, std::uint64_t& starts);
+void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+                  std::uint64_t& starts);
 
 }  // namespace faultline::harness

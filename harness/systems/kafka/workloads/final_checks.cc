@@ -31,12 +31,17 @@ bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
 }  // namespace
 
 FinalChecks::FinalChecks(Env& env, RunState& state)
-    : env_(env), state_(state), cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
+    : env_(env),
+      state_(state),
+      cluster_(env, state.cluster_config("final-reader", own_request_timeout), "survey") {}
 
 Time FinalChecks::soon() const { return after(env_.clock.now(), response_timeout); }
 
-void FinalChecks::add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
-  state_.report({{.anomaly = std::string(anomaly), .subject = partition, .sentence = say("{}: {}", to_string(partition), what)}});
+void FinalChecks::add(std::string_view anomaly, const TopicPartition& partition,
+                      const checkers::Sentence& what) {
+  state_.report({{.anomaly = std::string(anomaly),
+                  .subject = partition,
+                  .sentence = say("{}: {}", to_string(partition), what)}});
 }
 
 ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& records) {
@@ -46,8 +51,8 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   if (gone != state_.gone_below.end()) state_.run.count(rule_sets::deleted_starts);
   if (gone != state_.gone_below.end() && records.front().offset < gone->second) {
     add(checkers::anomaly::deleted_record_returned, partition,
-        say("offset {} was read at the end, and everything below {} had been deleted", Offset{records.front().offset},
-            Offset{gone->second}));
+        say("offset {} was read at the end, and everything below {} had been deleted",
+            Offset{records.front().offset}, Offset{gone->second}));
   }
 
   // The other responses also count markers and aborted records, which were not read.
@@ -57,8 +62,8 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   if (!compacts(state_.scenario, partition.topic)) state_.run.count(rule_sets::log_starts);
   if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {
     add(checkers::anomaly::deleted_unasked, partition,
-        say("the first record is at offset {}, and only what is below {} was to be deleted", Offset{records.front().offset},
-            Offset{deleted_below}));
+        say("the first record is at offset {}, and only what is below {} was to be deleted",
+            Offset{records.front().offset}, Offset{deleted_below}));
   }
 
   TRY(ask_by_time(partition, records));
@@ -67,16 +72,20 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   return {};
 }
 
-ClientResult<client::FoundOffset> FinalChecks::look_up(const TopicPartition& partition, std::int64_t timestamp) {
-  const auto found = TRY(list_offsets(cluster_, {{partition, timestamp}}, client::Isolation::read_uncommitted, soon()));
+ClientResult<client::FoundOffset> FinalChecks::look_up(const TopicPartition& partition,
+                                                       std::int64_t timestamp) {
+  const auto found = TRY(list_offsets(cluster_, {{partition, timestamp}},
+                                      client::Isolation::read_uncommitted, soon()));
   return found.at(partition);
 }
 
 // Reports a mismatch only if it persists. A deposed leader may respond with stale data, and
 // retention may have deleted records since the read. Both effects disappear when the reads and
 // requests are repeated.
-ClientResult<> FinalChecks::doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what) {
-  const Time since = doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
+ClientResult<> FinalChecks::doubt(std::string_view anomaly, const TopicPartition& partition,
+                                  const checkers::Sentence& what) {
+  const Time since =
+      doubted_.emplace(std::pair(partition, anomaly), env_.clock.now()).first->second;
   if (env_.clock.now() - since >= response_timeout) {
     add(anomaly, partition, what);
     return {};
@@ -87,18 +96,20 @@ ClientResult<> FinalChecks::doubt(std::string_view anomaly, const TopicPartition
 
 ClientResult<> FinalChecks::ask_by_time(const TopicPartition& partition, const Records& records) {
   const std::int64_t wanted = records[records.size() / 2].timestamp_ms;
-  const ConsumerRecord& first = *std::ranges::find_if(records, [&](const auto& record) { return record.timestamp_ms >= wanted; });
+  const ConsumerRecord& first = *std::ranges::find_if(
+      records, [&](const auto& record) { return record.timestamp_ms >= wanted; });
   const client::FoundOffset response = TRY(look_up(partition, wanted));
   state_.run.count(rule_sets::time_lookups);
   if (response.offset == first.offset) return {};
   return doubt(checkers::anomaly::wrong_time_lookup, partition,
-               say("the first record at or after {} ms is at offset {}, and ListOffsets returns {}", wanted, Offset{first.offset},
-                   Offset{response.offset}));
+               say("the first record at or after {} ms is at offset {}, and ListOffsets returns {}",
+                   wanted, Offset{first.offset}, Offset{response.offset}));
 }
 
 // An epoch ends where the next epoch begins (KIP-101). That is the first record of the next epoch,
 // because every offset has a record.
-ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition, const Records& records) {
+ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition,
+                                           const Records& records) {
   std::map<std::int32_t, std::int64_t> ends;
   for (const ConsumerRecord& record : records) ends[record.leader_epoch] = record.offset + 1;
 
@@ -122,12 +133,13 @@ ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition, cons
     const bool is_end = reply.end_offset == end || (is_newest && reply.end_offset > end);
     // Compaction may have removed the last records of the epoch.
     const auto next = std::ranges::lower_bound(records, end, {}, &ConsumerRecord::offset);
-    const bool in_hole = next != records.end() && reply.end_offset > end && reply.end_offset <= next->offset;
+    const bool in_hole =
+        next != records.end() && reply.end_offset > end && reply.end_offset <= next->offset;
     const bool is_compacted_end = in_hole && compacts(state_.scenario, partition.topic);
     if (reply.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
-              say("leader epoch {} ends at {}, and OffsetForLeaderEpoch returns epoch {}, {}", epoch, Offset{end},
-                  reply.leader_epoch, Offset{reply.end_offset})));
+              say("leader epoch {} ends at {}, and OffsetForLeaderEpoch returns epoch {}, {}",
+                  epoch, Offset{end}, reply.leader_epoch, Offset{reply.end_offset})));
   }
   return {};
 }
@@ -154,22 +166,29 @@ void FinalChecks::read_from_followers(const TopicPartition& partition, const Rec
     request.topics.push_back({partition.topic, topic_id, {wanted}});
 
     const auto response = cluster_.call(broker, request, {.deadline = soon()});
-    if (!response || response->responses.size() != 1 || response->responses[0].partitions.size() != 1) continue;
-    Result<client::FetchedBatches> batches =
-        client::FetchedBatches::cut(response->responses[0].partitions[0].records.joined(), offset, {});
+    if (!response || response->responses.size() != 1 ||
+        response->responses[0].partitions.size() != 1)
+      continue;
+    Result<client::FetchedBatches> batches = client::FetchedBatches::cut(
+        response->responses[0].partitions[0].records.joined(), offset, {});
     std::vector<ConsumerRecord> given;
     std::int64_t position = offset;
-    if (!batches || !batches->take(partition, records.size(), decompressed_bytes_max, position, given)) continue;
+    if (!batches ||
+        !batches->take(partition, records.size(), decompressed_bytes_max, position, given))
+      continue;
 
     for (const ConsumerRecord& record : given) {
       if (record.offset > records.back().offset) break;
       state_.run.count(rule_sets::follower_reads);
-      const auto same = std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
-      if (same != records.end() && same->offset == record.offset && is_same(*same, record)) continue;
-      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;  // Compaction has removed the record on the leader.
+      const auto same =
+          std::ranges::lower_bound(records, record.offset, {}, &ConsumerRecord::offset);
+      if (same != records.end() && same->offset == record.offset && is_same(*same, record))
+        continue;
+      // Compaction has removed the record on the leader.
+      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;
       add(checkers::anomaly::wrong_follower_read, partition,
-          say("{}, which is in sync, returns another record at offset {} than the leader", checkers::part::Node{broker},
-              Offset{record.offset}));
+          say("{}, which is in sync, returns another record at offset {} than the leader",
+              checkers::part::Node{broker}, Offset{record.offset}));
       break;
     }
   }

@@ -23,17 +23,21 @@ class FinalChecks {
   /// Requires: `records` are all records of the partition, and no producer writes to it any more.
   /// Returns: an error if a query got no usable response. The caller must then read the partition
   /// and call this again. Suspends.
-  client::ClientResult<> ask(const TopicPartition& partition, const std::vector<client::ConsumerRecord>& records);
+  client::ClientResult<> ask(const TopicPartition& partition,
+                             const std::vector<client::ConsumerRecord>& records);
 
  private:
   using Records = std::vector<client::ConsumerRecord>;
 
-  client::ClientResult<> doubt(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what);
+  client::ClientResult<> doubt(std::string_view anomaly, const TopicPartition& partition,
+                               const checkers::Sentence& what);
   client::ClientResult<> ask_by_time(const TopicPartition& partition, const Records& records);
   client::ClientResult<> ask_for_epochs(const TopicPartition& partition, const Records& records);
   void read_from_followers(const TopicPartition& partition, const Records& records);
-  client::ClientResult<client::FoundOffset> look_up(const TopicPartition& partition, std::int64_t timestamp);
-  void add(std::string_view anomaly, const TopicPartition& partition, const checkers::Sentence& what);
+  client::ClientResult<client::FoundOffset> look_up(const TopicPartition& partition,
+                                                    std::int64_t timestamp);
+  void add(std::string_view anomaly, const TopicPartition& partition,
+           const checkers::Sentence& what);
   Time soon() const;
 
   Env& env_;

@@ -43,7 +43,8 @@ struct GroupLedger {
       const auto& [partition, offset] = *partitions.begin();
       const auto error = last_errors.find(group);
       return {std::string(group_behind),
-              "group " + group + " had not committed " + to_string(partition) + " up to offset " + std::to_string(offset) +
+              "group " + group + " had not committed " + to_string(partition) + " up to offset " +
+                  std::to_string(offset) +
                   "; the last error was: " + (error == last_errors.end() ? "none" : error->second),
               partition};
     }
@@ -53,7 +54,8 @@ struct GroupLedger {
   std::map<std::string, MemberLife> members;  // The members, keyed by node.
   /// The offsets that each group must still commit. Tracked from the moment of healing.
   std::map<std::string, std::map<TopicPartition, std::int64_t>> required;
-  std::set<std::pair<std::string, TopicPartition>> ever_committed;  // Each entry is (group, partition).
+  /// Each entry is (group, partition).
+  std::set<std::pair<std::string, TopicPartition>> ever_committed;
   std::map<std::string, std::string> last_errors;  // The last error of each group.
   // Counts of the operations that succeeded before healing.
   std::uint64_t assignments = 0;

@@ -32,7 +32,9 @@ class GroupLoad {
   }
 
  private:
-  bool commits_by_timer() const { return mode_ == CommitMode::automatic || mode_ == CommitMode::background; }
+  bool commits_by_timer() const {
+    return mode_ == CommitMode::automatic || mode_ == CommitMode::background;
+  }
 
   void process(const std::vector<client::ConsumerRecord>& records) {
     if (!records.empty()) work_on(records);
@@ -49,38 +51,46 @@ class GroupLoad {
     const std::int32_t generation = member_.generation();
     const bool may_commit_early = mode_ == CommitMode::before || mode_ == CommitMode::background;
     if (mode_ == CommitMode::before && clock_.now() >= next_commit_) commit();
-    if (!may_commit_early) state_.recorder.set_read_committed(member_.record_poll(records, generation));
+    if (!may_commit_early)
+      state_.recorder.set_read_committed(member_.record_poll(records, generation));
     is_working_ = true;
     member_.spend(spec_.work);
     is_working_ = false;
     work_done_.notify_all();
-    if (may_commit_early) state_.recorder.set_read_committed(member_.record_poll(records, generation));
+    if (may_commit_early)
+      state_.recorder.set_read_committed(member_.record_poll(records, generation));
   }
 
   void commit_by_timer() {
     while (sleep_until(after(clock_.now(), member_.times().commit_every)) && !state_.stopping) {
-      if (mode_ == CommitMode::automatic && !work_done_.wait_until([this] { return !is_working_; })) return;
+      if (mode_ == CommitMode::automatic && !work_done_.wait_until([this] { return !is_working_; }))
+        return;
       if (!is_committing_) commit();
     }
   }
 
-  // commitSync() of the Java client tries for default.api.timeout.ms, and librdkafka waits for a coordinator for one session.
+  // commitSync() of the Java client tries for default.api.timeout.ms, and librdkafka waits for a
+  // coordinator for one session.
   Time end_of_retries() const {
     if (!is_like_kafka(state_.scenario) || commits_by_timer()) return clock_.now();
-    return spec_.library == ClientLibrary::java ? member_.deadline() : after(clock_.now(), member_.times().session);
+    return spec_.library == ClientLibrary::java ? member_.deadline()
+                                                : after(clock_.now(), member_.times().session);
   }
 
   /// Returns: whether another attempt may succeed.
   bool try_commit() {
     const BegunCommit begun = member_.begin_commit();
-    const client::ClientResult<> result = member_.consumer().commit(begun.offsets, member_.deadline());
+    const client::ClientResult<> result =
+        member_.consumer().commit(begun.offsets, member_.deadline());
     begun.complete(state_, history_outcome(result), member_.note(result));
     return !result && result.error().retriable();
   }
 
   // Only one commit runs at a time, so that an older commit cannot overwrite a newer commit.
   void commit() {
-    if (!commit_done_.wait_until([this] { return !is_committing_; }) || member_.consumer().positions().empty()) return;
+    if (!commit_done_.wait_until([this] { return !is_committing_; }) ||
+        member_.consumer().positions().empty())
+      return;
     is_committing_ = true;
     const Time gives_up = end_of_retries();
     while (try_commit() && clock_.now() + commit_retry_pause < gives_up) {
@@ -108,13 +118,17 @@ class GroupLoad {
 
 }  // namespace
 
-void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life) { GroupLoad(env, state, spec, life).run(); }
+void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life) {
+  GroupLoad(env, state, spec, life).run();
+}
 
 void demand_progress_of_groups(RunState& state) {
   for (const Members* group : groups_of(state.scenario)) {
-    for (const TopicPartition& partition : state.partitions_of(topics_read_by(state.scenario, *group))) {
+    for (const TopicPartition& partition :
+         state.partitions_of(topics_read_by(state.scenario, *group))) {
       const auto& acknowledged = state.acknowledged[partition];
-      state.groups.required[group->name][partition] = acknowledged.empty() ? 0 : acknowledged.rbegin()->first + 1;
+      state.groups.required[group->name][partition] =
+          acknowledged.empty() ? 0 : acknowledged.rbegin()->first + 1;
     }
   }
 }

@@ -12,10 +12,12 @@ using checkers::Outcome;
 using protocol::ErrorCode;
 
 constexpr Duration member_fetch_wait = 500ms;
-constexpr Range<Duration> catching_up_pause{5ms, 20ms};  // The pause is short, because a poll stops at the end of a segment, which may hold few records.
+// The pause is short, because a poll stops at the end of a segment, which may hold few records.
+constexpr Range<Duration> catching_up_pause{5ms, 20ms};
 constexpr std::size_t catching_up_records = 500;  // This limit applies to each poll.
 constexpr int requests_of_a_call = 3;  // This many requests may time out before the call fails.
-constexpr Duration java_call_time = 60s;  // The Java client's default.api.timeout.ms and max.block.ms.
+// The Java client's default.api.timeout.ms and max.block.ms.
+constexpr Duration java_call_time = 60s;
 
 // Returns whether a coordinator or a leader uses this error to tell a client that the client has
 // been fenced.
@@ -41,7 +43,8 @@ bool is_fencing(ErrorCode code) {
 // As in Kafka, a group's record names only one assignor. A coordinator that has loaded "range"
 // refuses a cooperative member until the other members have rejoined.
 bool lacks_assignor(const Members& spec, ErrorCode code) {
-  return code == ErrorCode::inconsistent_group_protocol && std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
+  return code == ErrorCode::inconsistent_group_protocol &&
+         std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
          std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
 }
 
@@ -58,18 +61,21 @@ bool has_id_expired(const RunState& state, ErrorCode code) {
     if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);
   }
   const BrokerConfig config = plan_cluster(state.scenario, state.run.seed).value().front().config;
-  return steps + state.run.world.now().time_since_epoch() >= std::chrono::milliseconds(config.transactional_id_expiration_ms);
+  return steps + state.run.world.now().time_since_epoch() >=
+         std::chrono::milliseconds(config.transactional_id_expiration_ms);
 }
 
 // The first member subscribes to all topics, so that the group must consume all of them. The other
 // members keep their subscriptions across restarts, because a classic group does not notice when a
 // static member returns with a different subscription.
-std::vector<std::string> sample_topics(const RunState& state, const Members& spec, const MemberLife& life) {
+std::vector<std::string> sample_topics(const RunState& state, const Members& spec,
+                                       const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
   if (!spec.subsets || life.index == 0) return topics;
   RandomStream random = state.client_source(life.node).stream("topics");
   const std::string kept = random.pick(std::span<const std::string>(topics));
-  std::erase_if(topics, [&](const std::string& topic) { return topic != kept && random.chance({1, 2}); });
+  std::erase_if(topics,
+                [&](const std::string& topic) { return topic != kept && random.chance({1, 2}); });
   return topics;
 }
 
@@ -78,7 +84,8 @@ std::vector<std::string> sample_topics(const RunState& state, const Members& spe
 void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
-  for (const auto& [partition, offset] : offsets) state.groups.ever_committed.emplace(group, partition);
+  for (const auto& [partition, offset] : offsets)
+    state.groups.ever_committed.emplace(group, partition);
   if (!after_healing) {
     ++state.groups.commits;
     return;
@@ -89,7 +96,8 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
   });
 }
 
-Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life)
+Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times,
+               MemberLife& life)
     : RecordedMember(state, spec.name, life.process ? *life.process : state.new_process(life.node)),
       env_(env),
       state_(state),
@@ -104,7 +112,9 @@ Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes
   life.process = process_;
 }
 
-bool Member::is_done() const { return cancelled_ || (state_.stopping && state_.groups.required.at(spec_.name).empty()); }
+bool Member::is_done() const {
+  return cancelled_ || (state_.stopping && state_.groups.required.at(spec_.name).empty());
+}
 
 void Member::run(const Work& work) {
   const std::vector<TopicPartition> wanted = state_.partitions_of(topics_);
@@ -129,7 +139,8 @@ client::ConsumerConfig Member::consumer_config() const {
   config.fetch_wait_max = member_fetch_wait;
   const std::int64_t racks = state_.spec.cluster.racks.high;
   // Kafka's consumers read from leaders, unless both sides are set up for KIP-392.
-  if (racks > 0 && !is_like_kafka(state_.scenario)) config.rack = "rack-" + std::to_string(life_.index % racks);
+  if (racks > 0 && !is_like_kafka(state_.scenario))
+    config.rack = "rack-" + std::to_string(life_.index % racks);
   return config;
 }
 
@@ -144,35 +155,44 @@ client::GroupConfig Member::sample_config() {
   config.poll_interval_max = times_.max_poll;
   if (is_like_kafka(state_.scenario)) {
     using enum client::WithoutCoordinator;
-    config.without_coordinator = spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
+    config.without_coordinator =
+        spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
   }
 
   const GroupProtocol sampled = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
-  config.protocol = static_cast<client::GroupProtocol>(sampled);  // Both enums list their values in the same order.
+  // Both enums list their values in the same order.
+  config.protocol = static_cast<client::GroupProtocol>(sampled);
   if (sampled != GroupProtocol::consumer) return config;
   if (spec_.assignor == Assignor::range) config.assignor = "range";
   if (!spec_.regex) return config;
   std::string& pattern = config.pattern.emplace();
-  for (const std::string& topic : std::exchange(config.topics, {})) pattern += (pattern.empty() ? "\\Q" : "|\\Q") + topic + "\\E";
+  for (const std::string& topic : std::exchange(config.topics, {}))
+    pattern += (pattern.empty() ? "\\Q" : "|\\Q") + topic + "\\E";
   return config;
 }
 
 // Runs one membership, from joining the group to leaving it.
 void Member::stay(const Work& work) {
   const client::GroupHooks hooks{
-      .find_positions = [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
+      .find_positions =
+          [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
       .before_revoking = work.before_revoking,
       .after_change = [this] { record_owned(); },
   };
-  client::GroupConsumer consumer(env_, consumer_config(), sample_config(), hooks, "member-" + std::to_string(joins_++));
+  client::GroupConsumer consumer(env_, consumer_config(), sample_config(), hooks,
+                                 "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
 
-  const Time leaves = spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
+  const Time leaves =
+      spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high))
+                 : no_deadline;
   while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
-    const std::size_t records_max = state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
-    const client::ClientResult<client::Polled> polled = consumer.poll(can_pay() ? Duration{} : member_fetch_wait, records_max);
+    const std::size_t records_max =
+        state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
+    const client::ClientResult<client::Polled> polled =
+        consumer.poll(can_pay() ? Duration{} : member_fetch_wait, records_max);
     if (!polled) {
       note(polled.error());
       break;
@@ -188,8 +208,8 @@ void Member::stay(const Work& work) {
 }
 
 Time Member::deadline() const {
-  const Duration longest =
-      is_like_kafka(state_.scenario) ? std::max(java_call_time, times_.request) : times_.request * requests_of_a_call;
+  const Duration longest = is_like_kafka(state_.scenario) ? std::max(java_call_time, times_.request)
+                                                          : times_.request * requests_of_a_call;
   return after(env_.clock.now(), longest);
 }
 
@@ -213,24 +233,32 @@ bool Member::can_pay() const {
 
 BegunCommit Member::begin_commit() {
   const client::Offsets offsets = consumer_->positions();
-  return {.operation = invoke_commit(offsets), .group = group_, .offsets = offsets, .after_healing = state_.stopping};
+  return {.operation = invoke_commit(offsets),
+          .group = group_,
+          .offsets = offsets,
+          .after_healing = state_.stopping};
 }
 
-client::ClientResult<client::Offsets> Member::fetch_offsets(const client::PartitionSet& partitions) {
-  client::ClientResult<client::Offsets> offsets = fetch_committed(partitions, after(env_.clock.now(), times_.request));
+client::ClientResult<client::Offsets> Member::fetch_offsets(
+    const client::PartitionSet& partitions) {
+  client::ClientResult<client::Offsets> offsets =
+      fetch_committed(partitions, after(env_.clock.now(), times_.request));
   if (!offsets) note(offsets.error());
   return offsets;
 }
 
-client::ClientResult<client::Positions> Member::find_positions(const client::PartitionSet& partitions) {
+client::ClientResult<client::Positions> Member::find_positions(
+    const client::PartitionSet& partitions) {
   client::Offsets offsets = TRY(fetch_offsets(partitions));
   client::Positions positions;
   for (const TopicPartition& partition : partitions) {
     // A new group begins at the log start, so that it must consume every record. `reset` applies
     // only if a group has lost its offsets.
-    const bool is_lost = !offsets.contains(partition) && state_.groups.ever_committed.contains({spec_.name, partition});
+    const bool is_lost = !offsets.contains(partition) &&
+                         state_.groups.ever_committed.contains({spec_.name, partition});
     const bool jumps = is_lost && reset_of(state_.scenario, spec_) == StartAt::latest;
-    positions[partition] = jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);
+    positions[partition] =
+        jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);
   }
   record_seek(state_.listed(partitions, offsets));
   return positions;
@@ -241,7 +269,8 @@ client::ClientResult<client::Positions> Member::find_positions(const client::Par
 // log end as out of range.
 void Member::recover(const client::PartitionError& failed) {
   state_.check_error(life_.node, failed.error);
-  if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;  // The broker will repair the batch.
+  // The broker will repair the batch.
+  if (failed.error.code == ErrorCode::corrupt_message && state_.spec.spare_last_copy) return;
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
     const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());
@@ -258,8 +287,9 @@ std::string Member::note(const client::ClientResult<>& result) {
   if (error.is_transport()) {
     state_.check_error(life_.node, error);
   } else if (!error.retriable() && !is_fencing(error.code)) {
-    const bool is_expected =
-        lacks_assignor(spec_, error.code) || has_lost_group(state_.scenario, error.code) || has_id_expired(state_, error.code);
+    const bool is_expected = lacks_assignor(spec_, error.code) ||
+                             has_lost_group(state_.scenario, error.code) ||
+                             has_id_expired(state_, error.code);
     if (!is_expected) state_.unexpected_error_at(life_.node, error);
   }
   return state_.groups.last_errors[spec_.name] = to_string(error);

@@ -30,12 +30,15 @@ struct BegunCommit {
 class Member : public RecordedMember {
  public:
   struct Work {
-    std::function<void(const std::vector<client::ConsumerRecord>&)> process;  // Processes the records of one poll. The list may be empty.
+    // Processes the records of one poll. The list may be empty.
+    std::function<void(const std::vector<client::ConsumerRecord>&)> process;
     std::function<void()> before_revoking;
-    std::function<void()> beside{};  // This optional function runs in its own fiber while the member is in its group.
+    // This optional function runs in its own fiber while the member is in its group.
+    std::function<void()> beside{};
   };
 
-  Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times, MemberLife& life);
+  Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times,
+         MemberLife& life);
 
   /// Returns when the group has committed everything that is required.
   void run(const Work& work);

@@ -16,7 +16,7 @@ constexpr auto oldest_versions = std::to_array<std::pair<ApiKey, protocol::Versi
     {ApiKey::fetch, 10},        // zstd
     {ApiKey::list_offsets, 4},  // leader epochs
     {ApiKey::metadata, 10},     // topic ids
-    {ApiKey::sync_group, 3},  // static members (also for Heartbeat)
+    {ApiKey::sync_group, 3},    // static members (also for Heartbeat)
     {ApiKey::heartbeat, 3},
     {ApiKey::leave_group, 0},
     {ApiKey::find_coordinator, 1},  // transaction coordinators
@@ -30,7 +30,8 @@ constexpr auto oldest_versions = std::to_array<std::pair<ApiKey, protocol::Versi
 
 void sample_versions(client::ConnectionConfig& config, RandomStream random) {
   for (const auto& [api, oldest] : oldest_versions) {
-    const std::int64_t version = random.between(std::int64_t{oldest}, std::int64_t{protocol::api_info(api).max_version});
+    const std::int64_t version =
+        random.between(std::int64_t{oldest}, std::int64_t{protocol::api_info(api).max_version});
     config.versions_max[static_cast<std::int16_t>(api)] = static_cast<std::int16_t>(version);
   }
 }

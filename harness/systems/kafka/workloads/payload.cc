@@ -40,7 +40,8 @@ Slice label_of(std::int64_t timestamp_ms, const std::optional<Slice>& key) {
   return std::move(buffer).freeze();
 }
 
-bool is_label_of(std::int64_t timestamp_ms, const std::optional<Slice>& key, std::string_view label) {
+bool is_label_of(std::int64_t timestamp_ms, const std::optional<Slice>& key,
+                 std::string_view label) {
   const std::string_view time(reinterpret_cast<const char*>(&timestamp_ms), time_bytes);
   return label.starts_with(time) && label.substr(time_bytes) == client::text_of(key);
 }
@@ -71,7 +72,9 @@ std::optional<std::int64_t> read_payload(Bytes payload) {
   if (!number) return std::nullopt;
   const Filler filler = filler_of(*number);
   for (std::size_t at = sizeof(*number); at < payload.size(); at += period_bytes) {
-    if (std::memcmp(payload.data() + at, filler.data(), std::min(period_bytes, payload.size() - at)) != 0) return std::nullopt;
+    if (std::memcmp(payload.data() + at, filler.data(),
+                    std::min(period_bytes, payload.size() - at)) != 0)
+      return std::nullopt;
   }
   return number;
 }
@@ -87,7 +90,8 @@ void make_tombstone(client::ProducerRecord& record, std::int64_t number) {
 }
 
 Bytes payload_of(const client::ConsumerRecord& record) {
-  const std::optional<Slice>& payload = record.value || record.headers.empty() ? record.value : record.headers.back().value;
+  const std::optional<Slice>& payload =
+      record.value || record.headers.empty() ? record.value : record.headers.back().value;
   return payload ? payload->bytes() : Bytes();
 }
 
@@ -96,6 +100,8 @@ bool is_as_labelled(const client::ConsumerRecord& record) {
          is_label_of(record.timestamp_ms, record.key, client::text_of(record.headers[0].value));
 }
 
-std::int64_t number_of_garbage(Bytes payload) { return -1 - static_cast<std::int64_t>(hash_text(as_text(payload)) >> 1); }
+std::int64_t number_of_garbage(Bytes payload) {
+  return -1 - static_cast<std::int64_t>(hash_text(as_text(payload)) >> 1);
+}
 
 }  // namespace faultline::harness

@@ -1,7 +1,8 @@
-// What the workload writes into a record: a number that is unique in the run, and filler that can be computed from it.
+// What the workload writes into a record: a number that is unique in the run, and filler that can
+// be computed from it.
 //
-// A consumer that gets a payload whose filler does not fit its number was served damaged bytes; it reports a number that no
-// producer sent, which the checker knows as garbage-read.
+// A consumer that gets a payload whose filler does not fit its number was served damaged bytes; it
+// reports a number that no producer sent, which the checker knows as garbage-read.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +31,8 @@ std::optional<std::int64_t> read_payload(Bytes payload);
 /// reader can detect a change.
 void label(client::ProducerRecord& record, WallTime now);
 
-/// Makes a labelled record a tombstone. Its number goes into a second header, and so into the last bytes of the record.
+/// Makes a labelled record a tombstone. Its number goes into a second header, and so into the last
+/// bytes of the record.
 void make_tombstone(client::ProducerRecord& record, std::int64_t number);
 /// Returns the value of a record, or for a tombstone the header with its number.
 Bytes payload_of(const client::ConsumerRecord& record);

@@ -28,7 +28,8 @@ struct BegunTransaction {
 
   void complete(RunState& state, Outcome outcome, std::string_view error) const {
     if (commit.has_value()) commit->complete(state, outcome, error);
-    state.recorder.complete_txn(operation, state.now(), outcome, offsets, polled.records, error, polled.attributes);
+    state.recorder.complete_txn(operation, state.now(), outcome, offsets, polled.records, error,
+                                polled.attributes);
     if (outcome == Outcome::ok && !state.stopping) ++state.groups.transactions;
   }
 };
@@ -53,22 +54,27 @@ class PipelineLoad {
     // Initialise the producer first, because the group's offsets are not stable while the previous
     // process's transaction is open.
     member_.note(producer_.init(member_.deadline()));
-    member_.run({.process = [this](const auto& records) { process(records); }, .before_revoking = [] {}});
+    member_.run(
+        {.process = [this](const auto& records) { process(records); }, .before_revoking = [] {}});
   }
 
  private:
   client::ProducerConfig producer_config() const {
     client::ProducerConfig config;
     config.cluster = state_.application_config(life_.node, member_.times().request);
-    config.batch_bytes = 1024;  // A batch must fit into a segment, and scenarios use small segments.
-    config.delivery_timeout = config.block_max = std::max(member_.times().delivery, member_.times().request);
+    // A batch must fit into a segment, and scenarios use small segments.
+    config.batch_bytes = 1024;
+    config.delivery_timeout = config.block_max =
+        std::max(member_.times().delivery, member_.times().request);
     return config;
   }
 
   client::TransactionConfig transaction_config() const {
     const std::vector<std::int64_t> versions = transaction_versions_of(state_.scenario, spec_);
-    const std::int64_t version = member_.stream("version").pick(std::span<const std::int64_t>(versions));
-    return {transactional_id_of(spec_, life_.index), member_.times().transaction, static_cast<std::int16_t>(version)};
+    const std::int64_t version =
+        member_.stream("version").pick(std::span<const std::int64_t>(versions));
+    return {transactional_id_of(spec_, life_.index), member_.times().transaction,
+            static_cast<std::int16_t>(version)};
   }
 
   void process(const std::vector<client::ConsumerRecord>& records) {
@@ -84,12 +90,14 @@ class PipelineLoad {
 
   /// Returns whether the transaction is known to have committed.
   bool transact(const std::vector<client::ConsumerRecord>& records) {
-    if (!producer_.is_ready() || !member_.note(producer_.begin(member_.deadline())).empty()) return false;
+    if (!producer_.is_ready() || !member_.note(producer_.begin(member_.deadline())).empty())
+      return false;
 
     // The transaction is shared with the ledger, which outlives this process.
     const auto begun = std::make_shared<BegunTransaction>(begin_in_history(records));
     life_.close_transaction = [begun, &state = state_] {
-      begun->complete(state, begun->may_commit ? Outcome::indefinite : Outcome::fail, "its process has ended");
+      begun->complete(state, begun->may_commit ? Outcome::indefinite : Outcome::fail,
+                      "its process has ended");
     };
 
     const bool aborts = aborts_.chance(spec_.abort) && !state_.stopping;
@@ -104,7 +112,8 @@ class PipelineLoad {
 
     life_.close_transaction = nullptr;
     const Outcome outcome = begun->may_commit ? history_outcome(result) : Outcome::fail;
-    begun->complete(state_, outcome, result && aborts ? "aborted on purpose" : member_.note(result));
+    begun->complete(state_, outcome,
+                    result && aborts ? "aborted on purpose" : member_.note(result));
     return outcome == Outcome::ok;
   }
 
@@ -115,10 +124,14 @@ class PipelineLoad {
     std::vector<checkers::RecordAttributes> attributes(records.size());
     for (checkers::RecordAttributes& known : attributes) {
       const std::int64_t number = record_number(life_.sender, life_.sent++);
-      if (spec_.keys > 0) known.key = static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
+      if (spec_.keys > 0)
+        known.key =
+            static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
       if (spec_.keys > 0) known.timestamp = state_.run.since_begin(state_.now());
-      const client::ProducerRecord& result = begun.results.emplace_back(make_result(number, known.key));
-      sent.push_back({state_.history_partition({result.topic, *result.partition}), checkers::no_offset, number});
+      const client::ProducerRecord& result =
+          begun.results.emplace_back(make_result(number, known.key));
+      sent.push_back({state_.history_partition({result.topic, *result.partition}),
+                      checkers::no_offset, number});
     }
     begun.offsets.assign(sent.size(), checkers::no_offset);
     begun.operation = state_.recorder.invoke_txn(*life_.process, state_.now(), sent, attributes);
@@ -135,7 +148,8 @@ class PipelineLoad {
       result.partition = static_cast<std::int32_t>(targets_.below(partitions_.size()));
     } else {
       result.key = Slice::copy_of("key-" + std::to_string(key));
-      result.partition = protocol::partition_of_key(result.key->bytes(), static_cast<std::int32_t>(partitions_.size()));
+      result.partition = protocol::partition_of_key(result.key->bytes(),
+                                                    static_cast<std::int32_t>(partitions_.size()));
     }
     label(result, clock_.wall_now());
     return result;
@@ -156,12 +170,14 @@ class PipelineLoad {
 
   ClientResult<> write(BegunTransaction& begun, std::size_t first, std::size_t end) {
     std::vector<client::Delivery> deliveries;
-    for (std::size_t i = first; i < end; ++i) deliveries.push_back(TRY(producer_.send(begun.results[i])));
+    for (std::size_t i = first; i < end; ++i)
+      deliveries.push_back(TRY(producer_.send(begun.results[i])));
     for (std::size_t i = first; i < end; ++i) {
       const client::Acknowledgement written = TRY(deliveries[i - first].wait());
       begun.offsets[i] = written.offset;
       // The log keeps a record even if its transaction is aborted.
-      state_.acknowledged[written.partition][written.offset] = *peek_payload(begun.results[i].value->bytes());
+      state_.acknowledged[written.partition][written.offset] =
+          *peek_payload(begun.results[i].value->bytes());
     }
     return {};
   }

@@ -30,8 +30,8 @@ std::int16_t acks_of(Acks acks) {
 
 class ProducerLoad {
  public:
-  ProducerLoad(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
-               std::uint64_t& sent)
+  ProducerLoad(Env& env, RunState& state, const Producer& spec, const std::string& node,
+               std::uint32_t number, std::uint64_t& sent)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -40,7 +40,8 @@ class ProducerLoad {
         sent_(sent),
         process_(state.new_process(node)),
         partitions_(state.partitions_of(spec.topics)),
-        compacted_(std::ranges::any_of(partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
+        compacted_(std::ranges::any_of(
+            partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
         pauses_(stream("pause")),
         batches_(stream("batch")),
         targets_(stream("target")),
@@ -55,7 +56,8 @@ class ProducerLoad {
 
   void run() {
     const auto limit = static_cast<std::uint64_t>(spec_.sends);
-    const Duration idle = after(state_.run.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
+    const Duration idle =
+        after(state_.run.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
     if (idle > 0s && !sleep_until(after(env_.clock.now(), idle))) return;
     for (std::uint64_t sends = 0; !state_.stopping && (limit == 0 || sends < limit); ++sends) {
       if (!slots_.acquire() || !pause()) return;
@@ -78,7 +80,9 @@ class ProducerLoad {
 
   // In a cluster, a record that only the leader has may be lost in a leader change, even if it was
   // acknowledged.
-  bool promises() const { return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario)); }
+  bool promises() const {
+    return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario));
+  }
 
   void add_producer(Codec codec) {
     client::ProducerConfig config;
@@ -87,7 +91,8 @@ class ProducerLoad {
     config.cluster.metadata_age_max = times.metadata_age;
     config.acks = acks_of(spec_.acks);
     config.idempotence = is_idempotent(spec_);
-    config.compression = static_cast<protocol::Codec>(codec);  // Both enums use the numbers of the wire protocol.
+    // Both enums use the numbers of the wire protocol.
+    config.compression = static_cast<protocol::Codec>(codec);
     config.delivery_timeout = std::max(times.delivery, times.request + times.linger);
     config.block_max = times.delivery;
     config.linger = times.linger;
@@ -100,10 +105,12 @@ class ProducerLoad {
     // fills a batch, so that the batch does not wait for more records.
     constexpr std::int64_t around_a_value = 128;  // The maximum overhead of a record, in bytes.
     const std::int64_t value_bytes = spec_.value_bytes.high;
-    const std::int64_t batch_bytes = spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
+    const std::int64_t batch_bytes =
+        spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + around_a_value);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
     const bool collects = times.linger > 0s || is_like_kafka(state_.scenario);
-    config.batch_bytes = std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
+    config.batch_bytes =
+        std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
     config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
 
     producers_.push_back(std::make_unique<client::Producer>(env_, config, name_of(codec)));
@@ -131,10 +138,14 @@ class ProducerLoad {
   Target sample_target() {
     const auto& any = targets_.pick(std::span<const TopicPartition>(partitions_));
     if (spec_.keys == 0) return {.partition = any, .key = {}};
-    const auto number = static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
+    const auto number =
+        static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
     const Slice key = Slice::copy_of("key-" + std::to_string(number));
-    const auto count = std::count_if(partitions_.begin(), partitions_.end(), [&](const auto& p) { return p.topic == any.topic; });
-    return {{any.topic, protocol::partition_of_key(key.bytes(), static_cast<std::int32_t>(count))}, key, number};
+    const auto count = std::count_if(partitions_.begin(), partitions_.end(),
+                                     [&](const auto& p) { return p.topic == any.topic; });
+    return {{any.topic, protocol::partition_of_key(key.bytes(), static_cast<std::int32_t>(count))},
+            key,
+            number};
   }
 
   Sent send_batch() {
@@ -145,13 +156,15 @@ class ProducerLoad {
     const std::optional<std::uint64_t> life = state_.remade.life(target.topic);
     std::vector<LogRecord> records;
     for (std::int64_t i = 0; i < count; ++i) {
-      records.push_back({id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
+      records.push_back(
+          {id, checkers::no_offset, record_number(number_, static_cast<std::uint32_t>(sent_++))});
     }
 
     // A send with an unknown outcome is ordered only against later sends of the same producer, so
     // all records of a key use one producer.
     const std::uint64_t sample = codecs_.below(producers_.size());
-    client::Producer& producer = *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : sample];
+    client::Producer& producer =
+        *producers_[key ? static_cast<std::uint64_t>(key_number) % producers_.size() : sample];
 
     std::vector<checkers::RecordAttributes> attributes;
     if (spec_.keys > 0) attributes.assign(records.size(), {.key = key_number});
@@ -159,19 +172,23 @@ class ProducerLoad {
       known.tombstone = spec_.tombstones.numerator != 0 && sizes_.chance(spec_.tombstones);
       if (compacted_) known.timestamp = state_.run.since_begin(state_.now());
     }
-    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
-    if (!promises()) state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
+    const OperationId operation =
+        state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+    if (!promises())
+      state_.recorder.set_acks(operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
 
     std::vector<client::ClientResult<client::Delivery>> deliveries;
     for (const LogRecord& record : records) {
-      const auto bytes = static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
+      const auto bytes =
+          static_cast<std::size_t>(sizes_.between(spec_.value_bytes.low, spec_.value_bytes.high));
       // The producer chooses the partition of a record that has a key.
-      client::ProducerRecord labelled{.topic = target.topic,
-                                      .partition = key ? std::nullopt : std::optional(target.partition),
-                                      .key = key,
-                                      .value = make_payload(record.value, bytes),
-                                      .headers = {},
-                                      .timestamp_ms = {}};
+      client::ProducerRecord labelled{
+          .topic = target.topic,
+          .partition = key ? std::nullopt : std::optional(target.partition),
+          .key = key,
+          .value = make_payload(record.value, bytes),
+          .headers = {},
+          .timestamp_ms = {}};
       label(labelled, env_.clock.wall_now());
       if (key && attributes[deliveries.size()].tombstone) make_tombstone(labelled, record.value);
       deliveries.push_back(producer.send(std::move(labelled)));
@@ -192,14 +209,16 @@ class ProducerLoad {
     bool none_possible = true;
     std::string error;
     for (std::size_t i = 0; i < deliveries.size(); ++i) {
-      const client::ClientResult<client::Acknowledgement> result = deliveries[i] ? deliveries[i]->wait() : deliveries[i].error();
+      const client::ClientResult<client::Acknowledgement> result =
+          deliveries[i] ? deliveries[i]->wait() : deliveries[i].error();
       // The response identifies the record's log only if the topic was not recreated meanwhile.
       const bool kept = life.has_value() && state_.remade.life(target.topic) == life;
       offsets.push_back(result && kept ? result->offset : checkers::no_offset);
       if (result && result->offset >= 0 && kept && promises()) {
         state_.acknowledged[target][result->offset] = records[i].value;
         // After several attempts, an earlier request may still be in flight.
-        if (state_.remade.any() && result->attempts == 1) state_.sent_to.at(records[i].value).settled = true;
+        if (state_.remade.any() && result->attempts == 1)
+          state_.sent_to.at(records[i].value).settled = true;
       }
 
       all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);
@@ -237,8 +256,8 @@ class ProducerLoad {
 
 }  // namespace
 
-void run_producer(Env& env, RunState& state, const Producer& spec, const std::string& node, std::uint32_t number,
-                  std::uint64_t& sent) {
+void run_producer(Env& env, RunState& state, const Producer& spec, const std::string& node,
+                  std::uint32_t number, std::uint64_t& sent) {
   ProducerLoad(env, state, spec, node, number, sent).run();
 }
 

@@ -15,8 +15,10 @@ class RecordedMember {
   client::GroupConsumer& consumer() { return *consumer_; }
   std::int32_t generation() const { return consumer_->identity().generation; }
 
-  /// In the history a poll takes no time, since the rebalances inside of it come before its records.
-  checkers::OperationId record_poll(std::span<const client::ConsumerRecord> records, std::int32_t in_generation) {
+  /// In the history a poll takes no time, since the rebalances inside of it come before its
+  /// records.
+  checkers::OperationId record_poll(std::span<const client::ConsumerRecord> records,
+                                    std::int32_t in_generation) {
     const checkers::OperationId poll = history_.recorder.invoke_poll(process_, history_.now());
     history_.recorder.set_group(poll, group_, in_generation);
     history_.complete_poll(poll, history_.polled(records));
@@ -25,8 +27,10 @@ class RecordedMember {
 
   checkers::OperationId invoke_commit(const client::Offsets& offsets) {
     std::vector<checkers::LogRecord> records;
-    for (const auto& [partition, offset] : offsets) records.push_back({history_.history_partition(partition), offset});
-    const auto commit = history_.recorder.invoke_positioning(checkers::OperationKind::commit, process_, history_.now(), records);
+    for (const auto& [partition, offset] : offsets)
+      records.push_back({history_.history_partition(partition), offset});
+    const auto commit = history_.recorder.invoke_positioning(checkers::OperationKind::commit,
+                                                             process_, history_.now(), records);
     history_.recorder.set_group(commit, group_, generation());
     return commit;
   }
@@ -34,8 +38,10 @@ class RecordedMember {
  protected:
   /// An empty list records that the member leaves its group.
   void record_subscription(const std::vector<TopicPartition>& partitions) {
-    const std::vector<checkers::LogRecord> listed = history_.listed({partitions.begin(), partitions.end()});
-    history_.recorder.set_group(history_.record_positioning(checkers::OperationKind::subscribe, process_, listed), group_);
+    const std::vector<checkers::LogRecord> listed =
+        history_.listed({partitions.begin(), partitions.end()});
+    history_.recorder.set_group(
+        history_.record_positioning(checkers::OperationKind::subscribe, process_, listed), group_);
   }
 
   void record_seek(const std::vector<checkers::LogRecord>& positions) {
@@ -43,20 +49,26 @@ class RecordedMember {
   }
 
   void record_rebalance(const client::PartitionSet& owned, std::int32_t new_generation) {
-    const auto rebalance = history_.recorder.invoke_listing(checkers::OperationKind::rebalance, process_, history_.now());
+    const auto rebalance = history_.recorder.invoke_listing(checkers::OperationKind::rebalance,
+                                                            process_, history_.now());
     history_.recorder.set_group(rebalance, group_, new_generation);
-    history_.recorder.complete_listing(rebalance, history_.now(), checkers::Outcome::ok, history_.listed(owned));
+    history_.recorder.complete_listing(rebalance, history_.now(), checkers::Outcome::ok,
+                                       history_.listed(owned));
   }
 
   /// Suspends. Asks the coordinator for the group's offsets, and records the call.
-  client::ClientResult<client::Offsets> fetch_committed(const client::PartitionSet& partitions, Time deadline) {
-    const auto fetch = history_.recorder.invoke_listing(checkers::OperationKind::offset_fetch, process_, history_.now());
+  client::ClientResult<client::Offsets> fetch_committed(const client::PartitionSet& partitions,
+                                                        Time deadline) {
+    const auto fetch = history_.recorder.invoke_listing(checkers::OperationKind::offset_fetch,
+                                                        process_, history_.now());
     history_.recorder.set_group(fetch, group_);
     client::ClientResult<client::Offsets> offsets = consumer_->committed(partitions, deadline);
     if (offsets) {
-      history_.recorder.complete_listing(fetch, history_.now(), checkers::Outcome::ok, history_.listed(partitions, *offsets));
+      history_.recorder.complete_listing(fetch, history_.now(), checkers::Outcome::ok,
+                                         history_.listed(partitions, *offsets));
     } else {
-      history_.recorder.complete_listing(fetch, history_.now(), checkers::Outcome::fail, {}, to_string(offsets.error()));
+      history_.recorder.complete_listing(fetch, history_.now(), checkers::Outcome::fail, {},
+                                         to_string(offsets.error()));
     }
     return offsets;
   }

@@ -18,7 +18,8 @@ constexpr Duration start_time = 20ms;
 /// record.
 bool achieved_anything(const checkers::LogHistory& history) {
   return std::ranges::any_of(history.operations, [](const checkers::LogOperation& operation) {
-    const bool moves_records = operation.kind == checkers::OperationKind::send || operation.kind == checkers::OperationKind::poll;
+    const bool moves_records = operation.kind == checkers::OperationKind::send ||
+                               operation.kind == checkers::OperationKind::poll;
     return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
   });
 }
@@ -26,7 +27,8 @@ bool achieved_anything(const checkers::LogHistory& history) {
 }  // namespace
 
 template <class MakeProgram>
-void ScenarioClients::add_group(const std::string& name, std::int64_t count, MakeProgram make_program) {
+void ScenarioClients::add_group(const std::string& name, std::int64_t count,
+                                MakeProgram make_program) {
   for (std::int64_t i = 0; i < count; ++i) {
     Client& client = clients_.emplace_back(Client{name + "-" + std::to_string(i)});
     client.node = run_.add_node(client.name, make_program(client));
@@ -34,7 +36,8 @@ void ScenarioClients::add_group(const std::string& name, std::int64_t count, Mak
 }
 
 template <class Kind>
-void ScenarioClients::add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
+void ScenarioClients::add_members(const Kind& spec,
+                                  void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
   std::int64_t index = 0;
   add_group(spec.name, spec.count, [&](Client& client) {
     MemberLife& life = state_.groups.members[client.name];
@@ -48,18 +51,23 @@ void ScenarioClients::add_members(const Kind& spec, void (*program)(Env&, RunSta
 ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.run) {
   for (const Producer& spec : state.spec.producers) {
     add_group(spec.name, spec.count, [this, &spec](Client& client) {
-      return
-          [this, &spec, &client, own = senders_++](Env& env) { run_producer(env, state_, spec, client.name, own, client.count); };
+      return [this, &spec, &client, own = senders_++](Env& env) {
+        run_producer(env, state_, spec, client.name, own, client.count);
+      };
     });
   }
   for (const Consumer& spec : state.spec.consumers) {
     add_group(spec.name, spec.count, [this, &spec](Client& client) {
-      return [this, &spec, &client](Env& env) { run_consumer(env, state_, spec, client.name, client.count); };
+      return [this, &spec, &client](Env& env) {
+        run_consumer(env, state_, spec, client.name, client.count);
+      };
     });
   }
   for (const Admin& spec : state.spec.admins) {
     add_group(spec.name, spec.count, [this, &spec](Client& client) {
-      return [this, &spec, &client](Env& env) { run_admin(env, state_, spec, client.name, client.count); };
+      return [this, &spec, &client](Env& env) {
+        run_admin(env, state_, spec, client.name, client.count);
+      };
     });
   }
   for (const Group& spec : state.spec.groups) add_members(spec, run_group_member);
@@ -73,7 +81,8 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
 
 bool ScenarioClients::create_topics() {
   run_.world.restart(setup_, Duration{});
-  return run_.wait_until([this] { return topics_exist_; }, after(state_.now(), catch_up_bound(run_.scenario)));
+  return run_.wait_until([this] { return topics_exist_; },
+                         after(state_.now(), catch_up_bound(run_.scenario)));
 }
 
 void ScenarioClients::create_topics_again(Duration delay) {
@@ -81,7 +90,9 @@ void ScenarioClients::create_topics_again(Duration delay) {
   run_.world.restart(setup_, delay);
 }
 
-void ScenarioClients::note_end_of_workload() { have_achieved_ = achieved_anything(state_.recorder.history()); }
+void ScenarioClients::note_end_of_workload() {
+  have_achieved_ = achieved_anything(state_.recorder.history());
+}
 
 void ScenarioClients::stop() {
   state_.stopping = true;
@@ -90,11 +101,17 @@ void ScenarioClients::stop() {
 }
 
 bool ScenarioClients::finish(Time deadline) {
-  const auto is_running = [this](const Client& client) { return run_.world.is_running(client.node); };
-  run_.world.run_for(start_time);  // Clients that were down now start, see that the workload is over, and exit.
-  have_finished_ = run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
+  const auto is_running = [this](const Client& client) {
+    return run_.world.is_running(client.node);
+  };
+  // Clients that were down now start, see that the workload is over, and exit.
+  run_.world.run_for(start_time);
+  have_finished_ =
+      run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
   if (!have_finished_) return false;
-  run_.events.add_phase("phase.prove", "the clients have finished: each partition must take a write and be read to its end");
+  run_.events.add_phase(
+      "phase.prove",
+      "the clients have finished: each partition must take a write and be read to its end");
   run_.world.restart(reader_, Duration{});
   return run_.wait_until([this] { return reads_.done; }, deadline);
 }

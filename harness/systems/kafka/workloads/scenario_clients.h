@@ -1,5 +1,5 @@
-// ScenarioClients runs our own clients, whoever the brokers are. First an admin client creates the topics. Then the scenario's
-// clients work. At the end a final reader reads everything.
+// ScenarioClients runs our own clients, whoever the brokers are. First an admin client creates the
+// topics. Then the scenario's clients work. At the end a final reader reads everything.
 #pragma once
 
 #include <deque>
@@ -24,7 +24,8 @@ class ScenarioClients {
   void note_end_of_workload();
   /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
-  /// Runs the world until the clients have ended and the final reads are made. Returns: whether both happened in time.
+  /// Runs the world until the clients have ended and the final reads are made. Returns: whether
+  /// both happened in time.
   bool finish(Time deadline);
 
   /// How many numbers of senders (record_number.h) are in use.
@@ -38,7 +39,8 @@ class ScenarioClients {
   struct Client {
     std::string name;
     sim::NodeId node = sim::no_node;
-    std::uint64_t count = 0;  // Either the number of records sent across all starts, or the number of starts.
+    // Either the number of records sent across all starts, or the number of starts.
+    std::uint64_t count = 0;
   };
 
   template <class MakeProgram>

@@ -11,9 +11,9 @@
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/workloads/final_checks.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
-#include "harness/systems/kafka/workloads/final_checks.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -24,13 +24,14 @@ using checkers::OperationId;
 
 constexpr Duration attempt_timeout = 3s;
 constexpr Duration between_attempts = 50ms;
-constexpr Duration final_poll_wait = 200ms;  // A poll that finds only transaction markers waits this long and returns nothing.
+// A poll that finds only transaction markers waits this long and returns nothing.
+constexpr Duration final_poll_wait = 200ms;
 constexpr std::size_t monitor_bytes = 16;
 
 class FinalReader {
  public:
-  FinalReader(Env& env, RunState& state, const std::string& client, std::uint32_t number, std::vector<TopicPartition> partitions,
-              FinalReads& reads)
+  FinalReader(Env& env, RunState& state, const std::string& client, std::uint32_t number,
+              std::vector<TopicPartition> partitions, FinalReads& reads)
       : env_(env),
         state_(state),
         number_(number),
@@ -60,8 +61,9 @@ class FinalReader {
       ++reads_.read;
     }
 
-    for (const auto& [topic, key] :
-         state_.stopping ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
+    for (const auto& [topic, key] : state_.stopping
+                                        ? state_.settings.settled()
+                                        : std::set<std::pair<std::string, std::string>>()) {
       const Time give_up = after(env_.clock.now(), attempt_timeout);
       while (!check_setting(topic, key, give_up)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
@@ -95,11 +97,13 @@ class FinalReader {
 
   bool write(const TopicPartition& partition) {
     const std::int64_t value = record_number(number_, sent_++);
-    const std::vector<LogRecord> records{{state_.history_partition(partition), checkers::no_offset, value}};
+    const std::vector<LogRecord> records{
+        {state_.history_partition(partition), checkers::no_offset, value}};
     // In a compacted topic, the record gets a unique key.
     std::vector<checkers::RecordAttributes> attributes;
     if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
-    const OperationId operation = state_.recorder.invoke_send(process_, state_.now(), records, attributes);
+    const OperationId operation =
+        state_.recorder.invoke_send(process_, state_.now(), records, attributes);
 
     client::ProducerRecord record{.topic = partition.topic,
                                   .partition = partition.partition,
@@ -110,7 +114,8 @@ class FinalReader {
     if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
     label(record, env_.clock.wall_now());
 
-    const client::ClientResult<client::Acknowledgement> sent = producer_.send_and_wait(std::move(record));
+    const client::ClientResult<client::Acknowledgement> sent =
+        producer_.send_and_wait(std::move(record));
     state_.complete_send(operation, sent);
     if (!sent) return failed(sent.error());
 
@@ -125,7 +130,8 @@ class FinalReader {
   client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
     const Time give_up = after(env_.clock.now(), attempt_timeout);
     for (;;) {
-      const auto ends = TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), attempt_timeout)));
+      const auto ends =
+          TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), attempt_timeout)));
       const std::int64_t end = ends.at(partition);
       if (end > written_.at(partition)) return end;
       if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
@@ -136,10 +142,11 @@ class FinalReader {
 
   // While only a majority is healthy, the coordinator of an open transaction may be frozen. After
   // the faults have ended, every transaction must end.
-  client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition, std::int64_t last_stable) const {
+  client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition,
+                                                  std::int64_t last_stable) const {
     if (!state_.stopping) return last_stable;
-    return Error(Errc::timed_out,
-                 "an open transaction holds " + to_string(partition) + " at offset " + std::to_string(last_stable));
+    return Error(Errc::timed_out, "an open transaction holds " + to_string(partition) +
+                                      " at offset " + std::to_string(last_stable));
   }
 
   // Reads the whole partition as a single poll in the history. The end offset is determined during
@@ -147,7 +154,8 @@ class FinalReader {
   bool read(const TopicPartition& partition) {
     const checkers::PartitionIndex id = state_.history_partition(partition);
     const OperationId operation = state_.invoke_final_read(process_, partition);
-    if (has_transactions(state_.scenario, partition.topic)) state_.recorder.set_read_committed(operation);
+    if (has_transactions(state_.scenario, partition.topic))
+      state_.recorder.set_read_committed(operation);
     const auto give_up = [&](const client::ClientError& error) {
       state_.fail_poll(operation, to_string(error));
       return failed(error);
@@ -163,22 +171,27 @@ class FinalReader {
     while (consumer_.position(partition).value_or(-1) < *end) {
       client::ClientResult<client::Polled> polled = consumer_.poll(final_poll_wait);
       if (!polled) return give_up(polled.error());
-      const bool of_older = std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
-        return !state_.remade.is_newest(partition.topic, record.topic_id);
-      });
-      if (of_older) return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
+      const bool of_older =
+          std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
+            return !state_.remade.is_newest(partition.topic, record.topic_id);
+          });
+      if (of_older)
+        return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
       given = state_.polled(polled->records, std::move(given));
       std::ranges::copy(polled->records, std::back_inserter(records));
       if (!polled->records.empty()) progress_by = after(env_.clock.now(), attempt_timeout);
       for (const client::PartitionError& error : polled->errors) {
-        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message && !state_.spec.spare_last_copy;
+        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message &&
+                             !state_.spec.spare_last_copy;
         if (error.position < 0 || !is_lost) return give_up(error.error);
         reads_.last_error = to_string(error.error);
         consumer_.seek(partition, client::Position::offset(error.position + 1));
         stepped_over = true;
       }
       if (env_.clock.now() >= progress_by) {
-        return give_up(polled->retrying ? *polled->retrying : client::ClientError(Error(Errc::timed_out, "no record came")));
+        return give_up(polled->retrying
+                           ? *polled->retrying
+                           : client::ClientError(Error(Errc::timed_out, "no record came")));
       }
     }
     state_.complete_poll(operation, given);
@@ -193,15 +206,18 @@ class FinalReader {
   // A broker may respond with stale metadata, but not forever. Returns whether the check is
   // finished.
   bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
-    const auto entries = admin_.describe_configs({client::ResourceType::topic, topic}, after(env_.clock.now(), attempt_timeout));
+    const auto entries = admin_.describe_configs({client::ResourceType::topic, topic},
+                                                 after(env_.clock.now(), attempt_timeout));
     if (!entries) return failed(entries.error());
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
     state_.run.count(rule_sets::settings);
     if (state_.settings.may_be(topic, key, value)) return true;
     if (env_.clock.now() < give_up) return false;
-    state_.report({{.anomaly = std::string(checkers::anomaly::wrong_setting),
-                    .sentence = checkers::say("{}: {} is '{}', which is not what was confirmed last", topic, key, value)}});
+    state_.report(
+        {{.anomaly = std::string(checkers::anomaly::wrong_setting),
+          .sentence = checkers::say("{}: {} is '{}', which is not what was confirmed last", topic,
+                                    key, value)}});
     return true;
   }
 
@@ -218,22 +234,25 @@ class FinalReader {
   client::Producer producer_;
   FinalChecks final_checks_;
   std::uint32_t sent_ = 0;
-  std::map<TopicPartition, std::int64_t> written_;  // The offset of the record that this client wrote to each partition.
+  // The offset of the record that this client wrote to each partition.
+  std::map<TopicPartition, std::int64_t> written_;
 };
 
 client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
-  client::NewTopic wanted{.name = topic.name,
-                          .partitions = static_cast<std::int32_t>(topic.partitions.high),
-                          .replication_factor = static_cast<std::int16_t>(replication_of(scenario, topic)),
-                          .configs = {}};
+  client::NewTopic wanted{
+      .name = topic.name,
+      .partitions = static_cast<std::int32_t>(topic.partitions.high),
+      .replication_factor = static_cast<std::int16_t>(replication_of(scenario, topic)),
+      .configs = {}};
   for (const auto& [key, value] : topic.config) wanted.configs[key] = value.text;
   return wanted;
 }
 
 struct Wish {
   std::string node;  // The node that makes the request.
-  std::string what;                                     // "create orders"
-  protocol::ErrorCode fulfilled_already;  // This error means that an earlier attempt succeeded, but its response was lost.
+  std::string what;  // "create orders"
+  // This error means that an earlier attempt succeeded, but its response was lost.
+  protocol::ErrorCode fulfilled_already;
   std::optional<protocol::ErrorCode> may_still_come{};  // An error that may be temporary.
 };
 
@@ -260,7 +279,9 @@ void run_setup(Env& env, RunState& state, bool& done) {
   for (const Topic& topic : state.spec.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
     const Wish wish{"setup", "create " + topic.name, protocol::ErrorCode::topic_already_exists};
-    if (!insist(env, state, wish, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
+    if (!insist(env, state, wish,
+                [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
+      return;
     for (const auto& [key, value] : wanted.configs) {
       const std::size_t setting = state.settings.begun(topic.name, key, value, env.clock.now());
       state.settings.ended(setting, SettingChanges::Outcome::confirmed, env.clock.now());
@@ -269,16 +290,19 @@ void run_setup(Env& env, RunState& state, bool& done) {
   done = true;
 }
 
-void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node, const std::string& name,
-                  const Uuid& id) {
+void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node,
+                  const std::string& name, const Uuid& id) {
   const Wish gone{node, "delete " + name, protocol::ErrorCode::unknown_topic_id};
-  if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); })) return;
+  if (!insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(id, deadline); }))
+    return;
   const auto topic = std::ranges::find(state.spec.topics, name, &Topic::name);
   const client::NewTopic wanted = new_topic(state.scenario, *topic);
   // While all brokers are fenced there is no leader for a new partition.
   const Wish there{node, "create " + name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
-  if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(wanted, deadline); })) return;
+  if (!insist(env, state, there,
+              [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
+    return;
   for (;;) {
     const std::optional<Uuid> sole = state.sole_topic(name);
     if (sole && *sole != id) return state.remade.stands(name, *sole);
@@ -293,14 +317,19 @@ void run_final_reads(Env& env, RunState& state, const std::string& client, std::
 
 void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, bool& done) {
   client::Admin admin(env, state.cluster_config("core-admin", own_request_timeout));
-  const client::NewTopic topic{.name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
+  const client::NewTopic topic{
+      .name = "core-proof", .partitions = 1, .replication_factor = replication, .configs = {}};
   // Brokers that are slow to find a new controller are briefly fenced, and a new partition may get
   // no leader during that time.
   const Wish there{"core-admin", "create " + topic.name, protocol::ErrorCode::topic_already_exists,
                    protocol::ErrorCode::invalid_replication_factor};
-  if (!insist(env, state, there, [&](Time deadline) { return admin.create_topic(topic, deadline); })) return;
-  const Wish gone{"core-admin", "delete " + topic.name, protocol::ErrorCode::unknown_topic_or_partition};
-  done = insist(env, state, gone, [&](Time deadline) { return admin.delete_topic(topic.name, deadline); });
+  if (!insist(env, state, there,
+              [&](Time deadline) { return admin.create_topic(topic, deadline); }))
+    return;
+  const Wish gone{"core-admin", "delete " + topic.name,
+                  protocol::ErrorCode::unknown_topic_or_partition};
+  done = insist(env, state, gone,
+                [&](Time deadline) { return admin.delete_topic(topic.name, deadline); });
 }
 
 }  // namespace faultline::harness

@@ -19,20 +19,20 @@ void run_setup(Env& env, RunState& state, bool& done);
 
 /// Deletes and recreates the topic `name`, which has this id. Retries until the new topic is
 /// established. `node` must have announced the deletion. Returns early only if its process ends.
-void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node, const std::string& name,
-                  const Uuid& id);
+void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node,
+                  const std::string& name, const Uuid& id);
 
 /// The progress of the final reads.
 struct FinalReads {
   std::size_t written = 0;  // The number of partitions that accepted a write.
-  std::size_t read = 0;  // The number of partitions that were read to their end.
+  std::size_t read = 0;     // The number of partitions that were read to their end.
   bool done = false;
   std::string last_error;
 };
 
-/// Writes to each of `partitions`, then reads each from its beginning to the end that ListOffsets gives, trying until it works.
-/// `client` is the client's name, and `number` distinguishes its records from the producers'
-/// records.
+/// Writes to each of `partitions`, then reads each from its beginning to the end that ListOffsets
+/// gives, trying until it works. `client` is the client's name, and `number` distinguishes its
+/// records from the producers' records.
 void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
                      std::vector<TopicPartition> partitions, FinalReads& reads);
 

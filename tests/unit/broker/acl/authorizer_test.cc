@@ -20,32 +20,41 @@ struct Acls {
   Acls(std::initializer_list<Binding> bindings) {
     for (const Binding& binding : bindings) REQUIRE(table.add(binding));
   }
-  bool allows(Operation operation, std::string_view name, std::string_view host = "10.0.0.1") const {
+  bool allows(Operation operation, std::string_view name,
+              std::string_view host = "10.0.0.1") const {
     return authorizer.allows(table, {"User:a", host}, operation, topic, name);
   }
-  bool writes_some() const { return authorizer.allows_some(table, {"User:a", "10.0.0.1"}, write, topic); }
+  bool writes_some() const {
+    return authorizer.allows_some(table, {"User:a", "10.0.0.1"}, write, topic);
+  }
 
   Table table;
   Authorizer authorizer{"", false};
 };
 
 /// Kafka's rules, without an index. The hosts are plain addresses.
-bool scan(const std::set<Binding>& bindings, const Requester& requester, Operation operation, ResourceType type,
-          const std::string& name, bool allows_uncovered) {
-  const std::set<std::pair<Operation, Operation>> implied{
-      {read, describe}, {write, describe}, {Operation::remove, describe}, {alter, describe}, {alter_configs, describe_configs}};
+bool scan(const std::set<Binding>& bindings, const Requester& requester, Operation operation,
+          ResourceType type, const std::string& name, bool allows_uncovered) {
+  const std::set<std::pair<Operation, Operation>> implied{{read, describe},
+                                                          {write, describe},
+                                                          {Operation::remove, describe},
+                                                          {alter, describe},
+                                                          {alter_configs, describe_configs}};
   bool allowed = false;
   bool covered = false;
   for (const Binding& binding : bindings) {
-    const bool covers = binding.pattern_type == literal ? binding.name == name || binding.name == "*"
-                                                        : name.substr(0, binding.name.size()) == binding.name;
+    const bool covers = binding.pattern_type == literal
+                            ? binding.name == name || binding.name == "*"
+                            : name.substr(0, binding.name.size()) == binding.name;
     if (binding.resource_type != type || !covers) continue;
     covered = true;
     if (binding.principal != requester.principal && binding.principal != "User:*") continue;
     if (binding.host != requester.host && binding.host != "*") continue;
     const bool names_it = binding.operation == operation || binding.operation == all;
     if (binding.permission == deny && names_it) return false;
-    if (binding.permission == allow && (names_it || implied.contains({binding.operation, operation}))) allowed = true;
+    if (binding.permission == allow &&
+        (names_it || implied.contains({binding.operation, operation})))
+      allowed = true;
   }
   return allowed || (allows_uncovered && !covered);
 }
@@ -58,7 +67,8 @@ struct Sampler {
   }
   std::string name() {
     std::string text;
-    for (std::uint64_t length = 1 + random.next() % 4; length > 0; --length) text += one_of({'a', 'a', 'b', 'b', '*', '\xff'});
+    for (std::uint64_t length = 1 + random.next() % 4; length > 0; --length)
+      text += one_of({'a', 'a', 'b', 'b', '*', '\xff'});
     return text;
   }
   ResourceType type() { return one_of({topic, topic, ResourceType::group}); }
@@ -79,7 +89,8 @@ struct Sampler {
 }  // namespace
 
 TEST_CASE("acl: a denying ACL wins over an allowing one, and a super user over both") {
-  Acls acls{{topic, "*", literal, "User:*", "*", all, allow}, {topic, "pay", prefixed, "User:a", "*", write, deny}};
+  Acls acls{{topic, "*", literal, "User:*", "*", all, allow},
+            {topic, "pay", prefixed, "User:a", "*", write, deny}};
   CHECK(acls.allows(write, "orders"));
   CHECK(acls.allows(read, "payments"));
   CHECK_FALSE(acls.allows(write, "payments"));
@@ -106,12 +117,15 @@ TEST_CASE("acl: a host is an address in any spelling, or a range") {
                   {topic, "t", literal, "User:a", "10.1.0.9", read, deny},
                   {topic, "t", literal, "User:a", "0:0:0:0:0:0:0:1", read, allow},
                   {topic, "t", literal, "User:a", "fe80::/10", read, allow}};
-  for (const char* host : {"10.1.127.255", "::ffff:10.1.0.1", "::1", "fe80::7%eth0"}) CHECK(acls.allows(read, "t", host));
+  for (const char* host : {"10.1.127.255", "::ffff:10.1.0.1", "::1", "fe80::7%eth0"})
+    CHECK(acls.allows(read, "t", host));
   for (const char* host : {"10.1.128.0", "10.1.0.9", "::ffff:10.1.0.9", "a01::", "::2", ""})
     CHECK_FALSE(acls.allows(read, "t", host));
 }
 
-TEST_CASE("acl: allow.everyone.if.no.acl.found opens only the resources that no ACL of any principal covers") {
+TEST_CASE(
+    "acl: allow.everyone.if.no.acl.found opens only the resources that no ACL of any principal "
+    "covers") {
   Acls acls{{topic, "pay", prefixed, "User:b", "10.9.9.9", read, allow}};
   CHECK_FALSE(acls.allows(write, "orders"));
   acls.authorizer = Authorizer("", true);
@@ -131,9 +145,11 @@ TEST_CASE("acl: a principal writes to some topic unless denials cover all of its
     return Binding{topic, name, type, "User:a", "*", write, permission};
   };
   CHECK_FALSE(Acls{}.writes_some());
-  CHECK(Acls{acl("ab", prefixed, allow), acl("ab", literal, deny), acl("abc", prefixed, deny)}.writes_some());
+  CHECK(Acls{acl("ab", prefixed, allow), acl("ab", literal, deny), acl("abc", prefixed, deny)}
+            .writes_some());
   CHECK(Acls{acl("*", literal, allow), acl("*", prefixed, deny)}.writes_some());
-  CHECK_FALSE(Acls{acl("ab", prefixed, allow), acl("ac", literal, allow), acl("a", prefixed, deny)}.writes_some());
+  CHECK_FALSE(Acls{acl("ab", prefixed, allow), acl("ac", literal, allow), acl("a", prefixed, deny)}
+                  .writes_some());
   CHECK_FALSE(Acls{acl("ab", literal, allow), acl("ab", literal, deny)}.writes_some());
   CHECK_FALSE(Acls{acl("ab", prefixed, allow), acl("*", literal, deny)}.writes_some());
 }
@@ -155,17 +171,18 @@ TEST_CASE("acl: a filter compares texts exactly, and Match finds all patterns th
 
 TEST_CASE("acl: a malformed ACL is refused") {
   CHECK(check(Binding{topic, "t", literal, "User:a", "10.0.0.0/8", read, allow}).has_value());
-  for (const Binding& bad : std::vector<Binding>{{ResourceType::any, "t", literal, "User:a", "*", read, allow},
-                                                 {ResourceType{-1}, "t", literal, "User:a", "*", read, allow},
-                                                 {ResourceType::cluster, "t", literal, "User:a", "*", read, allow},
-                                                 {topic, "", prefixed, "User:a", "*", read, allow},
-                                                 {topic, std::string(1025, 't'), literal, "User:a", "*", read, allow},
-                                                 {topic, "t", PatternType::match, "User:a", "*", read, allow},
-                                                 {topic, "t", literal, "a", "*", read, allow},
-                                                 {topic, "t", literal, "User:a", "10.0.0.0/33", read, allow},
-                                                 {topic, "t", literal, "User:a", "*", any, allow},
-                                                 {topic, "t", literal, "User:a", "*", Operation{16}, allow},
-                                                 {topic, "t", literal, "User:a", "*", read, Permission{0}}}) {
+  for (const Binding& bad :
+       std::vector<Binding>{{ResourceType::any, "t", literal, "User:a", "*", read, allow},
+                            {ResourceType{-1}, "t", literal, "User:a", "*", read, allow},
+                            {ResourceType::cluster, "t", literal, "User:a", "*", read, allow},
+                            {topic, "", prefixed, "User:a", "*", read, allow},
+                            {topic, std::string(1025, 't'), literal, "User:a", "*", read, allow},
+                            {topic, "t", PatternType::match, "User:a", "*", read, allow},
+                            {topic, "t", literal, "a", "*", read, allow},
+                            {topic, "t", literal, "User:a", "10.0.0.0/33", read, allow},
+                            {topic, "t", literal, "User:a", "*", any, allow},
+                            {topic, "t", literal, "User:a", "*", Operation{16}, allow},
+                            {topic, "t", literal, "User:a", "*", read, Permission{0}}}) {
     CHECK_FALSE(check(bad).has_value());
   }
 }
@@ -181,7 +198,8 @@ TEST_CASE("acl: the index decides as a plain scan does, while ACLs come and go")
     std::set<Binding> bindings;
     for (int step = 0; step < 60; ++step) {
       if (!bindings.empty() && samples.one_of({true, false, false})) {
-        const Binding old = *std::next(bindings.begin(), static_cast<std::ptrdiff_t>(samples.random.next() % bindings.size()));
+        const Binding old = *std::next(
+            bindings.begin(), static_cast<std::ptrdiff_t>(samples.random.next() % bindings.size()));
         REQUIRE(table.remove(old));
         REQUIRE_FALSE(table.remove(old));
         bindings.erase(old);
@@ -190,8 +208,10 @@ TEST_CASE("acl: the index decides as a plain scan does, while ACLs come and go")
         REQUIRE(table.add(fresh) == bindings.insert(fresh).second);
       }
       for (int question = 0; question < 10; ++question) {
-        const Requester requester{samples.one_of({"User:a", "User:c"}), samples.one_of({"10.0.0.1", "10.0.0.2"})};
-        const auto [operation, type, name] = std::tuple{samples.operation(), samples.type(), samples.name()};
+        const Requester requester{samples.one_of({"User:a", "User:c"}),
+                                  samples.one_of({"10.0.0.1", "10.0.0.2"})};
+        const auto [operation, type, name] =
+            std::tuple{samples.operation(), samples.type(), samples.name()};
         const bool allowed = authorizer.allows(table, requester, operation, type, name);
         REQUIRE(allowed == scan(bindings, requester, operation, type, name, allows_uncovered));
         ++verdicts[allowed];

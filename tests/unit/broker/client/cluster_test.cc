@@ -14,11 +14,13 @@ TEST_CASE("cluster: a broker that is cut off from the others is not asked for ev
   simulated.run([&](Env& env) {
     Cluster cluster(env, simulated.cluster_config(), "client");
     CHECK(need(cluster.leader(orders, no_deadline)).broker == 3);
-    for (const std::int32_t cut_off : {1, 2}) simulated.cluster.old_news[cut_off] = simulated.cluster.topics;
+    for (const std::int32_t cut_off : {1, 2})
+      simulated.cluster.old_news[cut_off] = simulated.cluster.topics;
     FakePartition& partition = simulated.cluster.at(orders);
     partition.leader = 2;
     ++partition.epoch;
-    for (int refusals = 0; cluster.known_leader(orders).value_or(Leader()).broker != 2; ++refusals) {
+    for (int refusals = 0; cluster.known_leader(orders).value_or(Leader()).broker != 2;
+         ++refusals) {
       REQUIRE(refusals < 4);
       cluster.mark_stale("orders");
       need(cluster.leader(orders, no_deadline));
@@ -32,7 +34,8 @@ TEST_CASE("cluster: hosts that swallow connections hold up metadata for no more 
   simulated.cluster.add_topic("orders", 1);
   simulated.run([&](Env& env) {
     const ClusterConfig config = simulated.cluster_config();
-    for (const std::int32_t id : {2, 3}) simulated.cluster.brokers[id] = {"dead", static_cast<std::uint16_t>(9090 + id)};
+    for (const std::int32_t id : {2, 3})
+      simulated.cluster.brokers[id] = {"dead", static_cast<std::uint16_t>(9090 + id)};
     simulated.world.partition({simulated.client_node}, {dead});
     Cluster cluster(env, config, "client");
     for (int i = 0; i < 4; ++i) {
@@ -44,7 +47,8 @@ TEST_CASE("cluster: hosts that swallow connections hold up metadata for no more 
   });
 }
 
-TEST_CASE("cluster: topics that are not used any more are not asked for, which could create them again") {
+TEST_CASE(
+    "cluster: topics that are not used any more are not asked for, which could create them again") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.add_topic("events", 1);

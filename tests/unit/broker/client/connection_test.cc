@@ -21,7 +21,8 @@ struct Opened {
   std::unique_ptr<Connection> connection;
   explicit Opened(Env& env, const Simulated& simulated) : group(env.tasks) {
     const ClusterConfig config = simulated.cluster_config();
-    connection = need(Connection::open(env, group, config.bootstrap.front(), config.connection, no_deadline));
+    connection = need(
+        Connection::open(env, group, config.bootstrap.front(), config.connection, no_deadline));
   }
 };
 
@@ -77,8 +78,8 @@ TEST_CASE("connection: many callers share it, each gets the response to its own 
 }
 
 TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown") {
-  for (const Kind kind :
-       {Kind::close, Kind::serve_and_close, Kind::wrong_correlation, Kind::garbage, Kind::endless_length, Kind::cut_response}) {
+  for (const Kind kind : {Kind::close, Kind::serve_and_close, Kind::wrong_correlation,
+                          Kind::garbage, Kind::endless_length, Kind::cut_response}) {
     INFO("reaction " << static_cast<int>(kind));
     Simulated simulated;
     simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = kind}});
@@ -95,7 +96,8 @@ TEST_CASE("connection: an invalid response breaks it, and the outcome is unknown
   }
 }
 
-TEST_CASE("connection: a missing response breaks it after request.timeout.ms, for every call after it") {
+TEST_CASE(
+    "connection: a missing response breaks it after request.timeout.ms, for every call after it") {
   Simulated simulated;
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
@@ -124,7 +126,8 @@ TEST_CASE("connection: a caller whose deadline is short goes away, the connectio
   simulated.cluster.script = FakeCluster::on(ApiKey::metadata, {{.delay = 500ms}});
   simulated.run([&](Env& env) {
     Opened opened(env, simulated);
-    const auto hasty = opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 100ms});
+    const auto hasty =
+        opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 100ms});
     REQUIRE_FALSE(hasty.has_value());
     CHECK(hasty.error().transport == Errc::timed_out);
     CHECK_FALSE(hasty.error().definite);
@@ -141,10 +144,12 @@ TEST_CASE("connection: a half-open connection is found by the next call after th
     Opened opened(env, simulated);
     simulated.world.forget_connections(simulated.broker_node, simulated.client_node);
     for (int i = 0; i < 2; ++i) {
-      CHECK(opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 1500ms}).error().transport ==
-            Errc::timed_out);
+      CHECK(opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 1500ms})
+                .error()
+                .transport == Errc::timed_out);
     }
-    const auto last = opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 10ms});
+    const auto last =
+        opened.connection->call(MetadataRequest{}, {.deadline = env.clock.now() + 10ms});
     CHECK_FALSE(opened.connection->usable());
     CHECK(last.error().definite);
   });
@@ -152,14 +157,16 @@ TEST_CASE("connection: a half-open connection is found by the next call after th
 
 TEST_CASE("connection: cancelling a caller leaves the others alone; destroying it fails them") {
   Simulated simulated;
-  simulated.cluster.script =
-      FakeCluster::on(ApiKey::metadata, {{.delay = 500ms}, {.delay = 500ms}, {.kind = Kind::never_respond}});
+  simulated.cluster.script = FakeCluster::on(
+      ApiKey::metadata, {{.delay = 500ms}, {.delay = 500ms}, {.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     Opened opened(env, simulated);
     TaskGroup cancelled(env.tasks);
     TaskGroup others(env.tasks);
     bool responded = false;
-    cancelled.spawn("cancelled", [&] { CHECK(opened.connection->call(MetadataRequest{}, {}).error().is_cancelled()); });
+    cancelled.spawn("cancelled", [&] {
+      CHECK(opened.connection->call(MetadataRequest{}, {}).error().is_cancelled());
+    });
     others.spawn("other", [&] {
       need(opened.connection->call(MetadataRequest{}, {}));
       responded = true;
@@ -168,7 +175,9 @@ TEST_CASE("connection: cancelling a caller leaves the others alone; destroying i
     cancelled.cancel();
     others.join();
     CHECK(responded);
-    others.spawn("late", [&] { CHECK(opened.connection->call(MetadataRequest{}, {}).error().transport == Errc::closed); });
+    others.spawn("late", [&] {
+      CHECK(opened.connection->call(MetadataRequest{}, {}).error().transport == Errc::closed);
+    });
     REQUIRE(sleep_until(env.clock.now() + 100ms).has_value());
     opened.connection.reset();
     others.join();

@@ -19,7 +19,8 @@ using Kind = Reaction::Kind;
 namespace {
 
 /// Appends a batch of one-character records.
-void append(FakeCluster& cluster, const TopicPartition& name, std::string_view values, std::int64_t timestamp_ms = 1000) {
+void append(FakeCluster& cluster, const TopicPartition& name, std::string_view values,
+            std::int64_t timestamp_ms = 1000) {
   std::vector<ProducerRecord> records;
   for (const char value : values) {
     records.push_back(record(name.topic, std::string(1, value)));
@@ -32,7 +33,8 @@ void append(FakeCluster& cluster, const TopicPartition& name, std::string_view v
   cluster.appended.notify_all();
 }
 
-/// Polls until `count` records have come, or a minute has passed. Errors of partitions fail the test.
+/// Polls until `count` records have come, or a minute has passed. Errors of partitions fail the
+/// test.
 std::string read(Env& env, Consumer& consumer, std::size_t count, std::size_t records_max = 500) {
   std::string values;
   const Time give_up = env.clock.now() + 60s;
@@ -122,7 +124,8 @@ TEST_CASE("consumer: partitions with much to read take turns in what a response 
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
   for (std::int32_t i = 0; i < 3; ++i) {
-    for (int batch = 0; batch < 4; ++batch) append(simulated.cluster, {"orders", i}, std::string(1, static_cast<char>('a' + i)));
+    for (int batch = 0; batch < 4; ++batch)
+      append(simulated.cluster, {"orders", i}, std::string(1, static_cast<char>('a' + i)));
   }
   simulated.run([&](Env& env) {
     ConsumerConfig config = simulated.consumer_config();
@@ -133,7 +136,9 @@ TEST_CASE("consumer: partitions with much to read take turns in what a response 
   });
 }
 
-TEST_CASE("consumer: nothing is lost or repeated when fetches are dropped, delayed or refused and the leader moves") {
+TEST_CASE(
+    "consumer: nothing is lost or repeated when fetches are dropped, delayed or refused and the "
+    "leader moves") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Simulated simulated(2, seed);
     simulated.cluster.add_topic("orders", 1);
@@ -144,7 +149,8 @@ TEST_CASE("consumer: nothing is lost or repeated when fetches are dropped, delay
       if (sampled == 0) return Reaction{.kind = Kind::close};
       if (sampled == 1) return Reaction{.kind = Kind::cut_response};
       if (sampled == 2) return Reaction{.kind = Kind::garbage};
-      if (sampled == 3) return Reaction{.kind = Kind::refuse, .code = ErrorCode::kafka_storage_error};
+      if (sampled == 3)
+        return Reaction{.kind = Kind::refuse, .code = ErrorCode::kafka_storage_error};
       return Reaction{};
     };
     simulated.run([&](Env& env) {
@@ -192,7 +198,9 @@ TEST_CASE("consumer: a damaged batch is an error at its offset, and sound again 
   });
 }
 
-TEST_CASE("consumer: a position that is no longer in the log is reset, or told, as auto.offset.reset says") {
+TEST_CASE(
+    "consumer: a position that is no longer in the log is reset, or told, as auto.offset.reset "
+    "says") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).start = 10;
@@ -276,7 +284,9 @@ TEST_CASE("consumer: what is tried again is named, so that a user need not wonde
   });
 }
 
-TEST_CASE("consumer: a log that has lost what was read from it is noticed, and read on from where it changed") {
+TEST_CASE(
+    "consumer: a log that has lost what was read from it is noticed, and read on from where it "
+    "changed") {
   // This tests KIP-320. The new leader has different records after "ab", and its log extends past
   // the consumer's position, so no offset is out of range.
   Simulated simulated;
@@ -307,7 +317,9 @@ TEST_CASE("consumer: a log that has lost what was read from it is noticed, and r
   });
 }
 
-TEST_CASE("consumer: reads from the replica that the leader names for its rack, and from the leader again if that one cannot") {
+TEST_CASE(
+    "consumer: reads from the replica that the leader names for its rack, and from the leader "
+    "again if that one cannot") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).near = 2;
@@ -317,7 +329,9 @@ TEST_CASE("consumer: reads from the replica that the leader names for its rack, 
   simulated.cluster.script = [&](std::int32_t broker, const protocol::RequestHeader& request, int) {
     if (request.api_key != ApiKey::fetch) return Reaction{};
     ++fetches[broker];
-    return broken && broker == 2 ? Reaction{.kind = Kind::refuse, .code = ErrorCode::offset_out_of_range} : Reaction{};
+    return broken && broker == 2
+               ? Reaction{.kind = Kind::refuse, .code = ErrorCode::offset_out_of_range}
+               : Reaction{};
   };
   simulated.run([&](Env& env) {
     ConsumerConfig config = simulated.consumer_config();
@@ -335,20 +349,25 @@ TEST_CASE("consumer: reads from the replica that the leader names for its rack, 
     broken = true;
     simulated.cluster.at(orders).near = -1;
     append(simulated.cluster, orders, "g");
-    CHECK(read(env, consumer, 1) == "g");  // not "abcdefg": what a follower has not got is no reason to begin anew
+    // not "abcdefg": what a follower has not got is no reason to begin anew
+    CHECK(read(env, consumer, 1) == "g");
   });
 }
 
-TEST_CASE("consumer: reads from the leader for a while after a near replica has failed, though the leader would name it again") {
+TEST_CASE(
+    "consumer: reads from the leader for a while after a near replica has failed, though the "
+    "leader would name it again") {
   for (const Reaction& failure :
-       {Reaction{.kind = Kind::refuse, .code = ErrorCode::corrupt_message}, Reaction{.kind = Kind::close}}) {
+       {Reaction{.kind = Kind::refuse, .code = ErrorCode::corrupt_message},
+        Reaction{.kind = Kind::close}}) {
     Simulated simulated(2);
     simulated.cluster.add_topic("orders", 1);
     simulated.cluster.at(orders).near = 2;
     append(simulated.cluster, orders, "abc");
     std::map<std::int32_t, int> fetches;
     bool broken = true;
-    simulated.cluster.script = [&](std::int32_t broker, const protocol::RequestHeader& request, int) {
+    simulated.cluster.script = [&](std::int32_t broker, const protocol::RequestHeader& request,
+                                   int) {
       if (request.api_key != ApiKey::fetch) return Reaction{};
       ++fetches[broker];
       return broken && broker == 2 ? failure : Reaction{};
@@ -372,7 +391,8 @@ TEST_CASE("consumer: reads from the leader for a while after a near replica has 
   }
 }
 
-TEST_CASE("consumer: reads from the leader until the metadata list the near replica that it names") {
+TEST_CASE(
+    "consumer: reads from the leader until the metadata list the near replica that it names") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.at(orders).near = 2;
@@ -423,7 +443,7 @@ TEST_CASE("consumer: asks each new leader before it reads from a near replica ag
     CHECK(fetches[1] == 1);
     ++simulated.cluster.at(orders).epoch;
     need(consumer.partitions_of("events", no_deadline));  // brings news of all topics in use
-    for (const char value : {'d', 'e'}) {                 // the first may come with a fetch that was on its way
+    for (const char value : {'d', 'e'}) {  // the first may come with a fetch that was on its way
       append(simulated.cluster, orders, std::string(1, value));
       CHECK(read(env, consumer, 1) == std::string(1, value));
     }

@@ -43,17 +43,23 @@ class Session {
     if (reaction.delay > 0ns && !sleep_until(after(env_.clock.now(), reaction.delay))) return false;
     switch (header->api_key) {
       case ApiKey::api_versions: return respond_with_versions(*header, reaction);
-      case ApiKey::metadata: return respond<MetadataRequest, MetadataResponse>(*header, body, reaction);
-      case ApiKey::produce: return respond<ProduceRequest, ProduceResponse>(*header, body, reaction);
+      case ApiKey::metadata:
+        return respond<MetadataRequest, MetadataResponse>(*header, body, reaction);
+      case ApiKey::produce:
+        return respond<ProduceRequest, ProduceResponse>(*header, body, reaction);
       case ApiKey::fetch: return respond<FetchRequest, FetchResponse>(*header, body, reaction);
-      case ApiKey::list_offsets: return respond<ListOffsetsRequest, ListOffsetsResponse>(*header, body, reaction);
-      case ApiKey::init_producer_id: return respond<InitProducerIdRequest, InitProducerIdResponse>(*header, body, reaction);
-      case ApiKey::create_topics: return respond<CreateTopicsRequest, CreateTopicsResponse>(*header, body, reaction);
+      case ApiKey::list_offsets:
+        return respond<ListOffsetsRequest, ListOffsetsResponse>(*header, body, reaction);
+      case ApiKey::init_producer_id:
+        return respond<InitProducerIdRequest, InitProducerIdResponse>(*header, body, reaction);
+      case ApiKey::create_topics:
+        return respond<CreateTopicsRequest, CreateTopicsResponse>(*header, body, reaction);
       default: return respond_by_handler(*header, body, reaction);
     }
   }
 
-  bool respond_by_handler(const RequestHeader& header, const Slice& body, const Reaction& reaction) {
+  bool respond_by_handler(const RequestHeader& header, const Slice& body,
+                          const Reaction& reaction) {
     const auto found = cluster_.handlers.find(header.api_key);
     if (found == cluster_.handlers.end() || reaction.kind == Reaction::Kind::close) return false;
     const Slice frame = found->second(id_, header, body);
@@ -69,7 +75,8 @@ class Session {
     for (const ApiInfo& api : apis) {
       const auto max = cluster_.version_max.find(api.key);
       response.api_keys.push_back(
-          {api.key, api.advertised_min, max == cluster_.version_max.end() ? api.max_version : max->second});
+          {api.key, api.advertised_min,
+           max == cluster_.version_max.end() ? api.max_version : max->second});
     }
     return deliver(header, too_new ? Version{0} : header.api_version, response, reaction);
   }
@@ -82,7 +89,8 @@ class Session {
     if (!request) return false;
     const bool refuses = reaction.kind == Kind::refuse || reaction.kind == Kind::serve_and_refuse;
     Response response;
-    serve(*request, response, refuses ? reaction.code : ErrorCode::none, reaction.kind != Kind::refuse);
+    serve(*request, response, refuses ? reaction.code : ErrorCode::none,
+          reaction.kind != Kind::refuse);
     if (reaction.kind == Kind::serve_and_close) return false;
     if constexpr (std::same_as<Request, ProduceRequest>) {
       if (request->acks == 0) return true;
@@ -91,9 +99,11 @@ class Session {
   }
 
   template <class Response>
-  bool deliver(const RequestHeader& header, Version version, const Response& response, const Reaction& reaction) {
+  bool deliver(const RequestHeader& header, Version version, const Response& response,
+               const Reaction& reaction) {
     using Kind = Reaction::Kind;
-    const std::int32_t correlation_id = header.correlation_id + (reaction.kind == Kind::wrong_correlation ? 1 : 0);
+    const std::int32_t correlation_id =
+        header.correlation_id + (reaction.kind == Kind::wrong_correlation ? 1 : 0);
     const Slice frame = concatenate(response_frame(correlation_id, version, response));
     switch (reaction.kind) {
       case Kind::never_respond: hangs_ = true; return true;
@@ -107,7 +117,9 @@ class Session {
     }
   }
 
-  bool write(std::vector<std::uint8_t> bytes) { return write_all(*stream_, Bytes(bytes), no_deadline).has_value(); }
+  bool write(std::vector<std::uint8_t> bytes) {
+    return write_all(*stream_, Bytes(bytes), no_deadline).has_value();
+  }
 
   // What each request does. With `code`, every partition of the response carries it.
 
@@ -148,20 +160,24 @@ class Session {
   }
 
   static bool same_epoch(const BatchView& one, const BatchView& other) {
-    return one.producer_id() == other.producer_id() && one.producer_epoch() == other.producer_epoch();
+    return one.producer_id() == other.producer_id() &&
+           one.producer_epoch() == other.producer_epoch();
   }
 
   /// Where the batch is, if it is there.
-  static std::optional<std::int64_t> original_of(const FakePartition& partition, const BatchView& batch) {
+  static std::optional<std::int64_t> original_of(const FakePartition& partition,
+                                                 const BatchView& batch) {
     if (!batch.has_producer_id()) return std::nullopt;
     for (const Slice& bytes : partition.batches) {
       const BatchView known = *BatchView::parse(bytes);
-      if (same_epoch(known, batch) && known.base_sequence() == batch.base_sequence()) return known.base_offset();
+      if (same_epoch(known, batch) && known.base_sequence() == batch.base_sequence())
+        return known.base_offset();
     }
     return std::nullopt;
   }
 
-  /// What a broker says to the batch's number (KIP-98): `none` if it follows the last one of its producer.
+  /// What a broker says to the batch's number (KIP-98): `none` if it follows the last one of its
+  /// producer.
   static ErrorCode check_number(const FakePartition& partition, const BatchView& batch) {
     if (!batch.has_producer_id()) return ErrorCode::none;
     for (const Slice& bytes : partition.batches | std::views::reverse) {
@@ -169,12 +185,14 @@ class Session {
       if (last.producer_id() != batch.producer_id()) continue;
       if (batch.producer_epoch() < last.producer_epoch()) return ErrorCode::invalid_producer_epoch;
       const std::int32_t expected = same_epoch(last, batch) ? last.last_sequence() + 1 : 0;
-      return batch.base_sequence() == expected ? ErrorCode::none : ErrorCode::out_of_order_sequence_number;
+      return batch.base_sequence() == expected ? ErrorCode::none
+                                               : ErrorCode::out_of_order_sequence_number;
     }
     return ErrorCode::none;
   }
 
-  void serve(const ProduceRequest& request, ProduceResponse& response, ErrorCode code, bool carried_out) {
+  void serve(const ProduceRequest& request, ProduceResponse& response, ErrorCode code,
+             bool carried_out) {
     for (const auto& topic : request.topic_data) {
       ProduceResponse::Topic& said = response.responses.emplace_back();
       said.name = topic.name;
@@ -187,11 +205,13 @@ class Session {
           one.error_code = ErrorCode::not_leader_or_follower;
         } else if (carried_out) {
           const Slice batch = Slice::copy_of(data.records.joined().bytes());
-          if (const std::optional<std::int64_t> original = original_of(partition, *BatchView::parse(batch))) {
+          if (const std::optional<std::int64_t> original =
+                  original_of(partition, *BatchView::parse(batch))) {
             one.base_offset = *original;
             continue;
           }
-          if (const ErrorCode rejection = check_number(partition, *BatchView::parse(batch)); rejection != ErrorCode::none) {
+          if (const ErrorCode rejection = check_number(partition, *BatchView::parse(batch));
+              rejection != ErrorCode::none) {
             one.error_code = rejection;
             continue;
           }
@@ -236,8 +256,9 @@ class Session {
   }
 
   /// `taken`: bytes of the response that are used up. Returns: whether there is anything to say.
-  bool read(const FetchRequest& request, const FetchRequest::Topic& topic, const FetchRequest::Topic::Partition& asked,
-            std::size_t taken, FetchResponse::Topic::Partition& said, ErrorCode code) {
+  bool read(const FetchRequest& request, const FetchRequest::Topic& topic,
+            const FetchRequest::Topic::Partition& asked, std::size_t taken,
+            FetchResponse::Topic::Partition& said, ErrorCode code) {
     said.partition_index = asked.partition;
     said.error_code = code;
     if (code != ErrorCode::none) return true;
@@ -248,13 +269,15 @@ class Session {
       said.error_code = ErrorCode::unknown_topic_id;
       return true;
     }
-    const FakePartition& partition = found->second.partitions.at(static_cast<std::size_t>(asked.partition));
+    const FakePartition& partition =
+        found->second.partitions.at(static_cast<std::size_t>(asked.partition));
     if (partition.leader != id_ && partition.near != id_) {
       said.error_code = ErrorCode::not_leader_or_follower;
     } else if (partition.leader == id_ && partition.near >= 0 && !request.rack_id.empty()) {
       said.preferred_read_replica = partition.near;
       return true;
-    } else if (const std::int64_t end = end_of_epoch(partition, asked.last_fetched_epoch); end < asked.fetch_offset) {
+    } else if (const std::int64_t end = end_of_epoch(partition, asked.last_fetched_epoch);
+               end < asked.fetch_offset) {
       said.diverging_epoch = {asked.last_fetched_epoch, end};
       return true;
     } else if (asked.fetch_offset < partition.start || asked.fetch_offset > partition.end()) {
@@ -274,7 +297,8 @@ class Session {
     return !said.records.empty();
   }
 
-  void serve(const ListOffsetsRequest& request, ListOffsetsResponse& response, ErrorCode code, bool) {
+  void serve(const ListOffsetsRequest& request, ListOffsetsResponse& response, ErrorCode code,
+             bool) {
     for (const auto& topic : request.topics) {
       ListOffsetsResponse::Topic& said = response.topics.emplace_back();
       said.name = topic.name;
@@ -296,12 +320,15 @@ class Session {
     }
   }
 
-  void serve(const CreateTopicsRequest& request, CreateTopicsResponse& response, ErrorCode code, bool carried_out) {
+  void serve(const CreateTopicsRequest& request, CreateTopicsResponse& response, ErrorCode code,
+             bool carried_out) {
     for (const auto& topic : request.topics) {
       CreateTopicsResponse::Topic& said = response.topics.emplace_back();
       said.name = topic.name;
-      said.error_code = cluster_.topics.contains(topic.name) ? ErrorCode::topic_already_exists : code;
-      if (said.error_code == code && carried_out) cluster_.add_topic(topic.name, static_cast<std::size_t>(topic.num_partitions));
+      said.error_code =
+          cluster_.topics.contains(topic.name) ? ErrorCode::topic_already_exists : code;
+      if (said.error_code == code && carried_out)
+        cluster_.add_topic(topic.name, static_cast<std::size_t>(topic.num_partitions));
     }
   }
 
@@ -314,7 +341,9 @@ class Session {
 
 }  // namespace
 
-std::int64_t FakePartition::end() const { return batches.empty() ? start : BatchView::parse(batches.back())->next_offset(); }
+std::int64_t FakePartition::end() const {
+  return batches.empty() ? start : BatchView::parse(batches.back())->next_offset();
+}
 
 void FakeCluster::add_topic(const std::string& name, std::size_t partitions, std::int32_t leader) {
   FakeTopic& topic = topics[name];
@@ -326,21 +355,25 @@ void FakeCluster::add_topic(const std::string& name, std::size_t partitions, std
 std::string FakeCluster::values(const TopicPartition& partition) {
   std::string values;
   for (const Slice& batch : at(partition).batches) {
-    for (const protocol::Record& record : *protocol::read_records(*protocol::BatchView::parse(batch)))
+    for (const protocol::Record& record :
+         *protocol::read_records(*protocol::BatchView::parse(batch)))
       values += text_of(record.value);
   }
   return values;
 }
 
 FakeCluster::Script FakeCluster::on(protocol::ApiKey key, std::vector<Reaction> reactions) {
-  return [key, reactions = std::move(reactions)](std::int32_t, const protocol::RequestHeader& request, int nth) {
-    if (request.api_key != key || static_cast<std::size_t>(nth) >= reactions.size()) return Reaction{};
+  return [key, reactions = std::move(reactions)](std::int32_t,
+                                                 const protocol::RequestHeader& request, int nth) {
+    if (request.api_key != key || static_cast<std::size_t>(nth) >= reactions.size())
+      return Reaction{};
     return reactions[static_cast<std::size_t>(nth)];
   };
 }
 
 void run_fake_broker(Env& env, FakeCluster& cluster, std::int32_t id) {
-  Result<std::unique_ptr<Listener>> listener = env.network.listen({"0.0.0.0", cluster.brokers.at(id).port});
+  Result<std::unique_ptr<Listener>> listener =
+      env.network.listen({"0.0.0.0", cluster.brokers.at(id).port});
   ENSURE(listener.has_value());
   TaskGroup sessions(env.tasks);
   for (;;) {

@@ -1,7 +1,8 @@
 // Fake brokers for client tests in the simulator. They respond from memory and misbehave on
 // request.
 //
-// All brokers of a test share one FakeCluster. They serve a request as Kafka would, unless `script` says otherwise.
+// All brokers of a test share one FakeCluster. They serve a request as Kafka would, unless `script`
+// says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -24,12 +25,12 @@ struct Reaction {
   enum class Kind {
     serve,
     close,              // without looking at it
-    serve_and_close,  // The broker carries out the request but sends no response.
-    never_respond,       // carried out; from then on the connection hangs
+    serve_and_close,    // The broker carries out the request but sends no response.
+    never_respond,      // carried out; from then on the connection hangs
     wrong_correlation,  // the response names another request
     garbage,            // a frame that is no response
     endless_length,     // a frame that claims two gigabytes
-    cut_response,         // half of the response, then the end
+    cut_response,       // half of the response, then the end
     refuse,             // `code`, nothing is done
     serve_and_refuse,   // `code`, although it is done
   };
@@ -54,28 +55,34 @@ struct FakeTopic {
 };
 
 struct FakeCluster {
-  using Handler = std::function<Slice(std::int32_t broker, const protocol::RequestHeader& request, const Slice& body)>;
-  using Script = std::function<Reaction(std::int32_t broker, const protocol::RequestHeader& request, int nth)>;
+  using Handler = std::function<Slice(std::int32_t broker, const protocol::RequestHeader& request,
+                                      const Slice& body)>;
+  using Script =
+      std::function<Reaction(std::int32_t broker, const protocol::RequestHeader& request, int nth)>;
 
   std::map<std::int32_t, Endpoint> brokers;
   std::map<std::string, FakeTopic> topics;
-  std::map<std::int32_t, std::map<std::string, FakeTopic>> old_news;  // what a broker that is cut off from the others still tells
-  std::set<std::string> last_described;                               // the topics of the last request for metadata
+  /// what a broker that is cut off from the others still tells
+  std::map<std::int32_t, std::map<std::string, FakeTopic>> old_news;
+  std::set<std::string> last_described;  // the topics of the last request for metadata
   Script script = [](std::int32_t, const protocol::RequestHeader&, int) { return Reaction{}; };
   std::map<protocol::ApiKey, protocol::Version> version_max;  // an old broker
-  std::map<protocol::ApiKey, int> seen;                       // requests of each kind, over all brokers
+  std::map<protocol::ApiKey, int> seen;  // requests of each kind, over all brokers
   std::map<protocol::ApiKey, protocol::Version> last_version;
   int resets = 0;  // connections that ended so, between two requests
   Condition appended;
   std::int64_t next_producer_id = 1000;
-  std::map<protocol::ApiKey, Handler> handlers;  // of requests that these brokers do not serve by themselves
+  /// of requests that these brokers do not serve by themselves
+  std::map<protocol::ApiKey, Handler> handlers;
 
   /// Lets `serve(broker, request)` handle a request that these brokers do not serve by themselves.
   template <class Request, class Serve>
   void respond(Serve serve) {
-    handlers[Request::api_key] = [serve](std::int32_t broker, const protocol::RequestHeader& header, const Slice& body) {
+    handlers[Request::api_key] = [serve](std::int32_t broker, const protocol::RequestHeader& header,
+                                         const Slice& body) {
       const Result<Request> request = protocol::decode<Request>(body, header.api_version);
-      return concatenate(protocol::response_frame(header.correlation_id, header.api_version, serve(broker, request.value())));
+      return concatenate(protocol::response_frame(header.correlation_id, header.api_version,
+                                                  serve(broker, request.value())));
     };
   }
   void add_topic(const std::string& name, std::size_t partitions, std::int32_t leader = 1);

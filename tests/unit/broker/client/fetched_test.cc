@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::size_t unbounded = SIZE_MAX;
 
-Slice batch(std::int64_t base_offset, const std::vector<std::string>& values, protocol::BatchOptions options = {}) {
+Slice batch(std::int64_t base_offset, const std::vector<std::string>& values,
+            protocol::BatchOptions options = {}) {
   options.base_offset = base_offset;
   protocol::BatchBuilder builder(options);
   for (const std::string& value : values) builder.append(1000, std::nullopt, as_bytes(value));
@@ -52,13 +53,16 @@ struct Taken {
   Errc error = Errc::none;
 };
 
-Taken take_all(const std::vector<Slice>& batches, std::int64_t position, std::vector<FetchedBatches::Aborted> aborted = {},
+Taken take_all(const std::vector<Slice>& batches, std::int64_t position,
+               std::vector<FetchedBatches::Aborted> aborted = {},
                std::size_t records_max = unbounded) {
-  Result<FetchedBatches> fetched = FetchedBatches::cut(concatenate(batches), position, std::move(aborted));
+  Result<FetchedBatches> fetched =
+      FetchedBatches::cut(concatenate(batches), position, std::move(aborted));
   if (!fetched) return {{}, {}, position, fetched.error().code};
   Taken taken{{}, {}, position};
   std::vector<ConsumerRecord> records;
-  if (Result<> ok = fetched->take({"t", 0}, records_max, 1 << 20, taken.position, records); !ok) taken.error = ok.error().code;
+  if (Result<> ok = fetched->take({"t", 0}, records_max, 1 << 20, taken.position, records); !ok)
+    taken.error = ok.error().code;
   for (const ConsumerRecord& record : records) {
     taken.offsets.push_back(record.offset);
     taken.values += text_of(record.value);
@@ -123,15 +127,18 @@ TEST_CASE("fetched: read_committed leaves out what was aborted, and only that") 
                                   marker(5, 9, 1)};
   CHECK(take_all(log, 0, {{9, 0}}).values == "bc");
   CHECK(take_all(log, 0).values == "abc");
-  // Two aborted transactions of one producer, as the broker lists them: the second begins after the first one's marker.
-  const std::vector<Slice> twice = {batch(0, {"a"}, of_transaction(9)), marker(1, 9, 0), batch(2, {"b"}),
-                                    batch(3, {"c"}, of_transaction(9)), marker(4, 9, 0)};
+  // Two aborted transactions of one producer, as the broker lists them: the second begins after the
+  // first one's marker.
+  const std::vector<Slice> twice = {batch(0, {"a"}, of_transaction(9)), marker(1, 9, 0),
+                                    batch(2, {"b"}), batch(3, {"c"}, of_transaction(9)),
+                                    marker(4, 9, 0)};
   CHECK(take_all(twice, 0, {{9, 3}, {9, 0}}).values == "b");
 }
 
 TEST_CASE("fetched: what a producer encodes is what a consumer gets, in every codec") {
   for (const protocol::Codec codec :
-       {protocol::Codec::none, protocol::Codec::gzip, protocol::Codec::snappy, protocol::Codec::lz4, protocol::Codec::zstd}) {
+       {protocol::Codec::none, protocol::Codec::gzip, protocol::Codec::snappy, protocol::Codec::lz4,
+        protocol::Codec::zstd}) {
     std::vector<ProducerRecord> records(2);
     records[0].value = Slice::copy_of("first");
     records[0].timestamp_ms = 7;

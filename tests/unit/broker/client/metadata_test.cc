@@ -28,7 +28,9 @@ MetadataResponse orders_led_by(std::uint64_t id, std::int32_t leader, std::int32
   return response;
 }
 
-std::int32_t leader_of_orders(const Metadata& metadata) { return metadata.partition({"orders", 0})->leader; }
+std::int32_t leader_of_orders(const Metadata& metadata) {
+  return metadata.partition({"orders", 0})->leader;
+}
 
 }  // namespace
 
@@ -58,12 +60,13 @@ TEST_CASE("metadata: a broker whose port cannot be is not a broker") {
 }
 
 TEST_CASE("error: only errors that precede the append are definite for a producer") {
-  for (const ErrorCode code : {ErrorCode::not_enough_replicas, ErrorCode::message_too_large, ErrorCode::invalid_record}) {
+  for (const ErrorCode code :
+       {ErrorCode::not_enough_replicas, ErrorCode::message_too_large, ErrorCode::invalid_record}) {
     CHECK_FALSE(append_may_have_happened(code));
   }
-  for (const ErrorCode code :
-       {ErrorCode::not_enough_replicas_after_append, ErrorCode::request_timed_out, ErrorCode::not_leader_or_follower,
-        ErrorCode::kafka_storage_error, ErrorCode::unknown_server_error}) {
+  for (const ErrorCode code : {ErrorCode::not_enough_replicas_after_append,
+                               ErrorCode::request_timed_out, ErrorCode::not_leader_or_follower,
+                               ErrorCode::kafka_storage_error, ErrorCode::unknown_server_error}) {
     CHECK(append_may_have_happened(code));
   }
 }
@@ -88,7 +91,9 @@ TEST_CASE("backoff: doubles up to its maximum, each delay within 20 % of it") {
   CHECK(backoff.delay(UINT32_MAX) <= 1200ms);
 }
 
-TEST_CASE("partitioner: without a key a partition is kept for a batch's worth of bytes, and leaderless ones are passed over") {
+TEST_CASE(
+    "partitioner: without a key a partition is kept for a batch's worth of bytes, and leaderless "
+    "ones are passed over") {
   TopicMetadata topic;
   for (std::int32_t i = 0; i < 8; ++i) topic.partitions[i].leader = i == 3 ? -1 : 1;
   StickyPartitioner sticky(RandomSource(1).stream("sticky"), 1000);

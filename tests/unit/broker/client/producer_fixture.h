@@ -10,11 +10,14 @@
 
 namespace faultline::client {
 
-inline Reaction refuse(protocol::ErrorCode code) { return {.kind = Reaction::Kind::refuse, .code = code}; }
+inline Reaction refuse(protocol::ErrorCode code) {
+  return {.kind = Reaction::Kind::refuse, .code = code};
+}
 
 /// Sends one record. The brokers apply `reactions` to the first produce requests.
-inline ClientResult<Acknowledgement> send_one(Simulated& simulated, std::vector<Reaction> reactions,
-                                              const std::function<void(ProducerConfig&)>& configure = {}) {
+inline ClientResult<Acknowledgement> send_one(
+    Simulated& simulated, std::vector<Reaction> reactions,
+    const std::function<void(ProducerConfig&)>& configure = {}) {
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(protocol::ApiKey::produce, std::move(reactions));
   ClientResult<Acknowledgement> result = Error(Errc::internal);

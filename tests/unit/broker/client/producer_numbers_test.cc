@@ -31,7 +31,8 @@ Numbers numbers(FakeCluster& cluster, const TopicPartition& partition) {
 void idempotent(ProducerConfig& config) { config.idempotence.reset(); }
 
 /// Runs `body` with an idempotent producer, while its requests meet `reactions`.
-void with_producer(Simulated& simulated, std::vector<Reaction> reactions, const std::function<void(Env&, Producer&)>& body) {
+void with_producer(Simulated& simulated, std::vector<Reaction> reactions,
+                   const std::function<void(Env&, Producer&)>& body) {
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::produce, std::move(reactions));
   simulated.run([&](Env& env) {
@@ -61,13 +62,16 @@ FakeCluster::Script refuse_next_if(bool& refuses) {
 /// Sends each letter of `values` as a batch of its own, all at once.
 std::vector<Delivery> send_letters(Producer& producer, std::string_view values) {
   std::vector<Delivery> deliveries;
-  for (const char value : values) deliveries.push_back(need(producer.send(record("orders", std::string(1, value)))));
+  for (const char value : values)
+    deliveries.push_back(need(producer.send(record("orders", std::string(1, value)))));
   return deliveries;
 }
 
 }  // namespace
 
-TEST_CASE("producer: idempotence is on where acks and retries allow it, and an error where it was asked for and they do not") {
+TEST_CASE(
+    "producer: idempotence is on where acks and retries allow it, and an error where it was asked "
+    "for and they do not") {
   ProducerConfig config;
   CHECK(config.idempotent());
   config.acks = 1;
@@ -79,19 +83,24 @@ TEST_CASE("producer: idempotence is on where acks and retries allow it, and an e
   CHECK(config.validate().has_error());
 }
 
-TEST_CASE("producer: with idempotence a response that vanished is retried, and the record is there once") {
+TEST_CASE(
+    "producer: with idempotence a response that vanished is retried, and the record is there "
+    "once") {
   Simulated simulated;
-  const Acknowledgement acknowledgement = need(send_one(simulated, {{.kind = Kind::serve_and_close}}, idempotent));
+  const Acknowledgement acknowledgement =
+      need(send_one(simulated, {{.kind = Kind::serve_and_close}}, idempotent));
   CHECK(simulated.cluster.values(orders) == "x");
   CHECK(acknowledgement.attempts == 2);
   CHECK(acknowledgement.offset == 0);
   CHECK_FALSE(acknowledgement.maybe_duplicated);
 }
 
-TEST_CASE("producer: each partition is numbered on its own, by records; what was refused leaves no gap") {
+TEST_CASE(
+    "producer: each partition is numbered on its own, by records; what was refused leaves no gap") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 2);
-  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{}, refuse(ErrorCode::message_too_large)});
+  simulated.cluster.script =
+      FakeCluster::on(ApiKey::produce, {{}, refuse(ErrorCode::message_too_large)});
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
     idempotent(config);
@@ -108,9 +117,11 @@ TEST_CASE("producer: each partition is numbered on its own, by records; what was
   CHECK(numbers(simulated.cluster, {"orders", 1}) == Numbers{{1000, 0, 0}});
 }
 
-TEST_CASE("producer: after a batch whose outcome is unknown the next one begins a new epoch (KIP-360)") {
+TEST_CASE(
+    "producer: after a batch whose outcome is unknown the next one begins a new epoch (KIP-360)") {
   Simulated simulated;
-  with_producer(simulated, {{}, {.kind = Kind::serve_and_refuse, .code = ErrorCode::unknown_server_error}},
+  with_producer(simulated,
+                {{}, {.kind = Kind::serve_and_refuse, .code = ErrorCode::unknown_server_error}},
                 [](Env&, Producer& producer) {
                   need(producer.send_and_wait(record("orders", "a")));
                   CHECK_FALSE(producer.send_and_wait(record("orders", "b")).error().definite);
@@ -119,8 +130,11 @@ TEST_CASE("producer: after a batch whose outcome is unknown the next one begins 
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 0, 1}, {1000, 1, 0}});
 }
 
-TEST_CASE("producer: a batch that a broker calls out of order goes again, and begins a new epoch (KIP-360)") {
-  const ErrorCode code = GENERATE(ErrorCode::out_of_order_sequence_number, ErrorCode::unknown_producer_id);
+TEST_CASE(
+    "producer: a batch that a broker calls out of order goes again, and begins a new epoch "
+    "(KIP-360)") {
+  const ErrorCode code =
+      GENERATE(ErrorCode::out_of_order_sequence_number, ErrorCode::unknown_producer_id);
   Simulated simulated;
   with_producer(simulated, {{}, refuse(code)}, [](Env&, Producer& producer) {
     need(producer.send_and_wait(record("orders", "a")));
@@ -131,19 +145,25 @@ TEST_CASE("producer: a batch that a broker calls out of order goes again, and be
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 1, 0}, {1000, 1, 1}});
 }
 
-TEST_CASE("producer: a batch that may be there already keeps its numbers when a broker calls it out of order") {
+TEST_CASE(
+    "producer: a batch that may be there already keeps its numbers when a broker calls it out of "
+    "order") {
   Simulated simulated;
-  with_producer(simulated, {{}, {.kind = Kind::serve_and_close}, refuse(ErrorCode::out_of_order_sequence_number)},
-                [](Env&, Producer& producer) {
-                  need(producer.send_and_wait(record("orders", "a")));
-                  CHECK(need(producer.send_and_wait(record("orders", "b"))).attempts == 3);
-                  need(producer.send_and_wait(record("orders", "c")));
-                });
+  with_producer(
+      simulated,
+      {{}, {.kind = Kind::serve_and_close}, refuse(ErrorCode::out_of_order_sequence_number)},
+      [](Env&, Producer& producer) {
+        need(producer.send_and_wait(record("orders", "a")));
+        CHECK(need(producer.send_and_wait(record("orders", "b"))).attempts == 3);
+        need(producer.send_and_wait(record("orders", "c")));
+      });
   CHECK(simulated.cluster.values(orders) == "abc");
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 0, 1}, {1000, 0, 2}});
 }
 
-TEST_CASE("producer: a batch that may be there is given up as unknown if brokers go on missing what came before it") {
+TEST_CASE(
+    "producer: a batch that may be there is given up as unknown if brokers go on missing what came "
+    "before it") {
   Simulated simulated;
   std::vector<Reaction> steps{{}, {.kind = Kind::serve_and_close}};
   steps.insert(steps.end(), 1000, refuse(ErrorCode::out_of_order_sequence_number));
@@ -160,7 +180,9 @@ TEST_CASE("producer: a batch that may be there is given up as unknown if brokers
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 0, 1}, {1000, 1, 0}});
 }
 
-TEST_CASE("producer: five full batches of a partition are on their way at a time, the first of an epoch alone") {
+TEST_CASE(
+    "producer: five full batches of a partition are on their way at a time, the first of an epoch "
+    "alone") {
   constexpr Duration one_way = 100ms;
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
@@ -168,7 +190,8 @@ TEST_CASE("producer: five full batches of a partition are on their way at a time
     Producer producer(env, one_a_batch(simulated));
     need(producer.send_and_wait(record("orders", "a")));
     for (const sim::NodeId from : {simulated.broker_node, simulated.client_node}) {
-      const sim::NodeId to = from == simulated.broker_node ? simulated.client_node : simulated.broker_node;
+      const sim::NodeId to =
+          from == simulated.broker_node ? simulated.client_node : simulated.broker_node;
       simulated.world.link(from, to).latency = {one_way, one_way, one_way};
     }
     const Time start = env.clock.now();
@@ -199,7 +222,9 @@ TEST_CASE("producer: a batch that is not full waits for those before it, and gro
   CHECK(simulated.cluster.at(orders).batches.size() == 2);
 }
 
-TEST_CASE("producer: with several batches on their way each record is there once, in the order of sending, whatever happens") {
+TEST_CASE(
+    "producer: with several batches on their way each record is there once, in the order of "
+    "sending, whatever happens") {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     INFO("seed " << seed);
     Simulated simulated(2, seed);
@@ -213,7 +238,8 @@ TEST_CASE("producer: with several batches on their way each record is there once
         case 1: return refuse(ErrorCode::not_enough_replicas);
         case 2: return Reaction{.kind = Kind::serve, .delay = 50ms};
         case 3: return Reaction{.kind = Kind::serve_and_close};
-        case 4: return Reaction{.kind = Kind::serve_and_refuse, .code = ErrorCode::request_timed_out};
+        case 4:
+          return Reaction{.kind = Kind::serve_and_refuse, .code = ErrorCode::request_timed_out};
         case 5: return Reaction{.kind = Kind::cut_response};
         case 6:
           for (const std::int32_t moved : {0, 1}) {
@@ -233,16 +259,20 @@ TEST_CASE("producer: with several batches on their way each record is there once
       for (int i = 0; i < 52; ++i) {
         const char value = static_cast<char>((i < 26 ? 'a' : 'A' - 26) + i);
         expected += value;
-        for (const std::int32_t partition : {0, 1}) need(producer.send(record("orders", std::string(1, value), partition)));
+        for (const std::int32_t partition : {0, 1})
+          need(producer.send(record("orders", std::string(1, value), partition)));
         if (i % 8 == 7) REQUIRE(sleep_until(env.clock.now() + 10ms).has_value());
       }
       need(producer.flush(no_deadline));
-      for (const std::int32_t partition : {0, 1}) CHECK(simulated.cluster.values({"orders", partition}) == expected);
+      for (const std::int32_t partition : {0, 1})
+        CHECK(simulated.cluster.values({"orders", partition}) == expected);
     });
   }
 }
 
-TEST_CASE("producer: a leader that may know nothing of the producer gets one batch at a time, for it would take any number") {
+TEST_CASE(
+    "producer: a leader that may know nothing of the producer gets one batch at a time, for it "
+    "would take any number") {
   Simulated simulated(2);
   simulated.cluster.add_topic("orders", 1);
   bool refuses = false;
@@ -256,7 +286,8 @@ TEST_CASE("producer: a leader that may know nothing of the producer gets one bat
     ++partition.epoch;
     partition.batches.clear();  // deleted, and with them the state of their producers
     const Delivery moved = need(producer.send(record("orders", "c")));
-    while (simulated.cluster.seen[ApiKey::metadata] < 2) static_cast<void>(sleep_until(env.clock.now() + 1us));
+    while (simulated.cluster.seen[ApiKey::metadata] < 2)
+      static_cast<void>(sleep_until(env.clock.now() + 1us));
     refuses = true;
     for (const Delivery& delivery : send_letters(producer, "def")) need(delivery.wait());
     need(moved.wait());
@@ -264,7 +295,9 @@ TEST_CASE("producer: a leader that may know nothing of the producer gets one bat
   CHECK(simulated.cluster.values(orders) == "cdef");
 }
 
-TEST_CASE("producer: after a long silence one batch goes alone, for the leader may have forgotten the producer") {
+TEST_CASE(
+    "producer: after a long silence one batch goes alone, for the leader may have forgotten the "
+    "producer") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   bool refuses = false;
@@ -283,7 +316,8 @@ TEST_CASE("producer: after a long silence one batch goes alone, for the leader m
 TEST_CASE("producer: after a batch that is refused for good the others go on, under a new epoch") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
-  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{}, refuse(ErrorCode::message_too_large)});
+  simulated.cluster.script =
+      FakeCluster::on(ApiKey::produce, {{}, refuse(ErrorCode::message_too_large)});
   simulated.run([&](Env& env) {
     Producer producer(env, one_a_batch(simulated));
     need(producer.send_and_wait(record("orders", "a")));
@@ -296,11 +330,14 @@ TEST_CASE("producer: after a batch that is refused for good the others go on, un
   CHECK(numbers(simulated.cluster, orders) == Numbers{{1000, 0, 0}, {1000, 1, 0}, {1000, 1, 1}});
 }
 
-TEST_CASE("producer: after a batch whose outcome is unknown the others are there once, in order, or are known not to be") {
+TEST_CASE(
+    "producer: after a batch whose outcome is unknown the others are there once, in order, or are "
+    "known not to be") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
-  simulated.cluster.script =
-      FakeCluster::on(ApiKey::produce, {{}, {.kind = Kind::serve_and_refuse, .code = ErrorCode::unknown_server_error}});
+  simulated.cluster.script = FakeCluster::on(
+      ApiKey::produce,
+      {{}, {.kind = Kind::serve_and_refuse, .code = ErrorCode::unknown_server_error}});
   simulated.run([&](Env& env) {
     Producer producer(env, one_a_batch(simulated));
     need(producer.send_and_wait(record("orders", "a")));
@@ -319,7 +356,9 @@ TEST_CASE("producer: a broker that has no producer id to give is not the only on
   std::optional<std::int32_t> cut_off;  // the first that is asked
   simulated.cluster.script = [&](std::int32_t broker, const protocol::RequestHeader& request, int) {
     if (request.api_key != ApiKey::init_producer_id) return Reaction{};
-    return broker == *(cut_off = cut_off.value_or(broker)) ? refuse(ErrorCode::coordinator_load_in_progress) : Reaction{};
+    return broker == *(cut_off = cut_off.value_or(broker))
+               ? refuse(ErrorCode::coordinator_load_in_progress)
+               : Reaction{};
   };
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
@@ -330,8 +369,11 @@ TEST_CASE("producer: a broker that has no producer id to give is not the only on
   });
 }
 
-TEST_CASE("producer: a producer id is asked for again while that may help, and else the records fail for certain") {
-  const ErrorCode code = GENERATE(ErrorCode::coordinator_not_available, ErrorCode::cluster_authorization_failed);
+TEST_CASE(
+    "producer: a producer id is asked for again while that may help, and else the records fail for "
+    "certain") {
+  const ErrorCode code =
+      GENERATE(ErrorCode::coordinator_not_available, ErrorCode::cluster_authorization_failed);
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::init_producer_id, {refuse(code)});

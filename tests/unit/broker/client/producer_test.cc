@@ -18,7 +18,8 @@ TEST_CASE("producer: an acknowledged record is where the acknowledgement says") 
   simulated.run([&](Env& env) {
     Producer producer(env, simulated.producer_config());
     for (std::int64_t i = 0; i < 3; ++i) {
-      const Acknowledgement acknowledgement = need(producer.send_and_wait(record("orders", std::to_string(i), 2)));
+      const Acknowledgement acknowledgement =
+          need(producer.send_and_wait(record("orders", std::to_string(i), 2)));
       CHECK(acknowledgement.partition == TopicPartition{"orders", 2});
       CHECK(acknowledgement.offset == i);
       CHECK(acknowledgement.timestamp_ms >= 1'700'000'000'000);
@@ -37,9 +38,11 @@ TEST_CASE("producer: lingering fills a batch, and the records of a batch get con
     config.linger = 50ms;
     Producer producer(env, config);
     std::vector<Delivery> deliveries;
-    for (int i = 0; i < 10; ++i) deliveries.push_back(need(producer.send(record("orders", std::to_string(i)))));
+    for (int i = 0; i < 10; ++i)
+      deliveries.push_back(need(producer.send(record("orders", std::to_string(i)))));
     CHECK_FALSE(deliveries.front().done());
-    for (std::size_t i = 0; i < deliveries.size(); ++i) CHECK(need(deliveries[i].wait()).offset == static_cast<std::int64_t>(i));
+    for (std::size_t i = 0; i < deliveries.size(); ++i)
+      CHECK(need(deliveries[i].wait()).offset == static_cast<std::int64_t>(i));
   });
   CHECK(simulated.cluster.at(orders).batches.size() == 1);
 }
@@ -63,7 +66,9 @@ TEST_CASE("producer: a full batch does not linger, flush ends lingering") {
   });
 }
 
-TEST_CASE("producer: partitions with much to send take turns with the others in what a busy broker takes") {
+TEST_CASE(
+    "producer: partitions with much to send take turns with the others in what a busy broker "
+    "takes") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 3);
   std::string done;  // which partition's, in order
@@ -75,7 +80,8 @@ TEST_CASE("producer: partitions with much to send take turns with the others in 
     Producer producer(env, config);
     TaskGroup waiters(env.tasks);
     for (const std::int32_t partition : {0, 0, 0, 0, 1, 1, 1, 2}) {
-      const Delivery delivery = need(producer.send(record("orders", std::string(60, 'x'), partition)));
+      const Delivery delivery =
+          need(producer.send(record("orders", std::string(60, 'x'), partition)));
       waiters.spawn("waiter", [&done, delivery, partition] {
         need(delivery.wait(no_deadline));
         done += std::to_string(partition);
@@ -86,11 +92,14 @@ TEST_CASE("producer: partitions with much to send take turns with the others in 
   CHECK(done == "01201010");
 }
 
-TEST_CASE("producer: a response that vanished is retried, the record is there twice, and the acknowledgement says it may be") {
+TEST_CASE(
+    "producer: a response that vanished is retried, the record is there twice, and the "
+    "acknowledgement says it may be") {
   for (const Reaction& reaction :
-       {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_response}, Reaction{.kind = Kind::never_respond},
-        Reaction{.kind = Kind::wrong_correlation},
-        Reaction{.kind = Kind::serve_and_refuse, .code = ErrorCode::not_enough_replicas_after_append}}) {
+       {Reaction{.kind = Kind::serve_and_close}, Reaction{.kind = Kind::cut_response},
+        Reaction{.kind = Kind::never_respond}, Reaction{.kind = Kind::wrong_correlation},
+        Reaction{.kind = Kind::serve_and_refuse,
+                 .code = ErrorCode::not_enough_replicas_after_append}}) {
     INFO("reaction " << static_cast<int>(reaction.kind));
     Simulated simulated;
     const Acknowledgement acknowledgement = need(send_one(simulated, {reaction}));
@@ -103,8 +112,8 @@ TEST_CASE("producer: a response that vanished is retried, the record is there tw
 
 TEST_CASE("producer: an error response before the append is retried without suspicion") {
   Simulated simulated;
-  const Acknowledgement acknowledgement =
-      need(send_one(simulated, {refuse(ErrorCode::not_enough_replicas), refuse(ErrorCode::not_enough_replicas)}));
+  const Acknowledgement acknowledgement = need(send_one(
+      simulated, {refuse(ErrorCode::not_enough_replicas), refuse(ErrorCode::not_enough_replicas)}));
   CHECK(acknowledgement.attempts == 3);
   CHECK_FALSE(acknowledgement.maybe_duplicated);
   CHECK(simulated.cluster.values(orders) == "x");
@@ -119,15 +128,19 @@ TEST_CASE("producer: a final error is definite, unless an earlier attempt vanish
   }
   SECTION("after a lost response") {
     Simulated simulated;
-    const auto result = send_one(simulated, {{.kind = Kind::serve_and_close}, refuse(ErrorCode::message_too_large)});
+    const auto result = send_one(
+        simulated, {{.kind = Kind::serve_and_close}, refuse(ErrorCode::message_too_large)});
     CHECK(result.error().code == ErrorCode::message_too_large);
     CHECK_FALSE(result.error().definite);
   }
 }
 
-TEST_CASE("producer: with no retries a lost response is an unknown outcome, and nothing is written twice") {
+TEST_CASE(
+    "producer: with no retries a lost response is an unknown outcome, and nothing is written "
+    "twice") {
   Simulated simulated;
-  const auto result = send_one(simulated, {{.kind = Kind::serve_and_close}}, [](ProducerConfig& config) { config.retries = 0; });
+  const auto result = send_one(simulated, {{.kind = Kind::serve_and_close}},
+                               [](ProducerConfig& config) { config.retries = 0; });
   REQUIRE_FALSE(result.has_value());
   CHECK_FALSE(result.error().definite);
   CHECK(simulated.cluster.values(orders) == "x");
@@ -139,7 +152,8 @@ TEST_CASE("producer: delivery.timeout.ms ends it, definite if every attempt was 
   bool may_have_happened = false;
   simulated.cluster.script = [&](std::int32_t, const protocol::RequestHeader& request, int) {
     if (request.api_key != ApiKey::produce) return Reaction{};
-    return refuse(may_have_happened ? ErrorCode::request_timed_out : ErrorCode::not_enough_replicas);
+    return refuse(may_have_happened ? ErrorCode::request_timed_out
+                                    : ErrorCode::not_enough_replicas);
   };
   simulated.run([&](Env& env) {
     Producer producer(env, simulated.producer_config());
@@ -155,7 +169,9 @@ TEST_CASE("producer: delivery.timeout.ms ends it, definite if every attempt was 
   });
 }
 
-TEST_CASE("producer: records of a partition land in the order of sending, whatever happens to the requests") {
+TEST_CASE(
+    "producer: records of a partition land in the order of sending, whatever happens to the "
+    "requests") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Simulated simulated(2, seed);
     simulated.cluster.add_topic("orders", 2);
@@ -177,11 +193,13 @@ TEST_CASE("producer: records of a partition land in the order of sending, whatev
       for (int i = 0; i < 52; ++i) {
         const char value = static_cast<char>((i < 26 ? 'a' : 'A' - 26) + i);
         expected += value;
-        for (const std::int32_t partition : {0, 1}) need(producer.send(record("orders", std::string(1, value), partition)));
+        for (const std::int32_t partition : {0, 1})
+          need(producer.send(record("orders", std::string(1, value), partition)));
       }
       need(producer.flush(no_deadline));
       // `close` never carries a request out, so nothing may be doubled here.
-      for (const std::int32_t partition : {0, 1}) CHECK(simulated.cluster.values({"orders", partition}) == expected);
+      for (const std::int32_t partition : {0, 1})
+        CHECK(simulated.cluster.values({"orders", partition}) == expected);
     });
   }
 }
@@ -217,7 +235,8 @@ TEST_CASE("producer: a broker that is away for a while costs time, not records, 
 
 TEST_CASE("producer: acks=0 is done when it is written, without an offset") {
   Simulated simulated;
-  const Acknowledgement acknowledgement = need(send_one(simulated, {}, [](ProducerConfig& config) { config.acks = 0; }));
+  const Acknowledgement acknowledgement =
+      need(send_one(simulated, {}, [](ProducerConfig& config) { config.acks = 0; }));
   CHECK(acknowledgement.offset == -1);
   CHECK(simulated.cluster.values(orders) == "x");
 }
@@ -240,10 +259,13 @@ TEST_CASE("producer: with acks=0 the connection ends without a reset") {
   CHECK(simulated.cluster.resets == 0);
 }
 
-TEST_CASE("producer: a full buffer holds senders back until records are settled, or block_max has passed") {
+TEST_CASE(
+    "producer: a full buffer holds senders back until records are settled, or block_max has "
+    "passed") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
-  simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.delay = 1s}, {.kind = Kind::never_respond}});
+  simulated.cluster.script =
+      FakeCluster::on(ApiKey::produce, {{.delay = 1s}, {.kind = Kind::never_respond}});
   simulated.run([&](Env& env) {
     ProducerConfig config = simulated.producer_config();
     config.request_bytes_max = 1000;
@@ -266,15 +288,20 @@ TEST_CASE("producer: what cannot be sent is refused at once") {
   simulated.cluster.add_topic("orders", 1);
   simulated.run([&](Env& env) {
     Producer producer(env, simulated.producer_config());
-    CHECK(producer.send(record("orders", std::string(2 << 20, 'x'))).error().code == ErrorCode::message_too_large);
-    CHECK(producer.send(record("orders", "x", 1)).error().code == ErrorCode::unknown_topic_or_partition);
-    CHECK(producer.send(record("nowhere", "x")).error().code == ErrorCode::unknown_topic_or_partition);
+    CHECK(producer.send(record("orders", std::string(2 << 20, 'x'))).error().code ==
+          ErrorCode::message_too_large);
+    CHECK(producer.send(record("orders", "x", 1)).error().code ==
+          ErrorCode::unknown_topic_or_partition);
+    CHECK(producer.send(record("nowhere", "x")).error().code ==
+          ErrorCode::unknown_topic_or_partition);
     need(producer.close(no_deadline));
     CHECK(producer.send(record("orders", "x")).error().transport == Errc::closed);
   });
 }
 
-TEST_CASE("producer: closing gives up what is on its way, with an unknown outcome, and what is not, for certain") {
+TEST_CASE(
+    "producer: closing gives up what is on its way, with an unknown outcome, and what is not, for "
+    "certain") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 1);
   simulated.cluster.script = FakeCluster::on(ApiKey::produce, {{.kind = Kind::never_respond}});
@@ -292,7 +319,9 @@ TEST_CASE("producer: closing gives up what is on its way, with an unknown outcom
   });
 }
 
-TEST_CASE("producer: records with a key go where Java's client puts them, those without to one partition a batch") {
+TEST_CASE(
+    "producer: records with a key go where Java's client puts them, those without to one partition "
+    "a batch") {
   Simulated simulated;
   simulated.cluster.add_topic("orders", 10);
   simulated.run([&](Env& env) {
@@ -301,8 +330,10 @@ TEST_CASE("producer: records with a key go where Java's client puts them, those 
     keyed.key = Slice::copy_of("foobar");
     // Kafka's own test vector: murmur2("foobar") is -790332482, whose lower 31 bits are 1357151166.
     CHECK(need(producer.send_and_wait(keyed)).partition.partition == 1357151166 % 10);
-    const std::int32_t first = need(producer.send_and_wait(record("orders", "a", std::nullopt))).partition.partition;
-    CHECK(need(producer.send_and_wait(record("orders", "b", std::nullopt))).partition.partition == first);
+    const std::int32_t first =
+        need(producer.send_and_wait(record("orders", "a", std::nullopt))).partition.partition;
+    CHECK(need(producer.send_and_wait(record("orders", "b", std::nullopt))).partition.partition ==
+          first);
   });
 }
 
@@ -312,7 +343,8 @@ TEST_CASE("producer: a crash of its node in the middle of everything leaves noth
     simulated.cluster.add_topic("orders", 4);
     const sim::NodeId node = simulated.world.add_node("producer", {"producer"}, [&](Env& env) {
       Producer producer(env, simulated.producer_config());
-      for (int i = 0; i < 100000; ++i) static_cast<void>(producer.send(record("orders", "x", i % 4)));
+      for (int i = 0; i < 100000; ++i)
+        static_cast<void>(producer.send(record("orders", "x", i % 4)));
     });
     simulated.world.run_for(Duration(20ms) + Duration(1ms) * static_cast<std::int64_t>(seed * 7));
     simulated.world.crash(node);

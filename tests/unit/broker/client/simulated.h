@@ -19,11 +19,13 @@ inline const TopicPartition orders{"orders", 0};
 class Simulated {
  public:
   explicit Simulated(std::int32_t brokers = 1, std::uint64_t seed = 1) : world({.seed = seed}) {
-    for (std::int32_t id = 1; id <= brokers; ++id) cluster.brokers[id] = {"broker", static_cast<std::uint16_t>(9090 + id)};
+    for (std::int32_t id = 1; id <= brokers; ++id)
+      cluster.brokers[id] = {"broker", static_cast<std::uint16_t>(9090 + id)};
     broker_node = world.add_node("broker", {"broker"}, [this](Env& env) {
       TaskGroup group(env.tasks);
       for (const auto& [id, endpoint] : cluster.brokers) {
-        group.spawn("fake.broker", [&env, this, broker = id] { run_fake_broker(env, cluster, broker); });
+        group.spawn("fake.broker",
+                    [&env, this, broker = id] { run_fake_broker(env, cluster, broker); });
       }
       group.join();
     });
@@ -77,7 +79,8 @@ inline void need(const ClientResult<>& result) {
   if (!result.has_value()) FAIL(to_string(result.error()));
 }
 
-inline ProducerRecord record(std::string topic, std::string_view value, std::optional<std::int32_t> partition = 0) {
+inline ProducerRecord record(std::string topic, std::string_view value,
+                             std::optional<std::int32_t> partition = 0) {
   ProducerRecord made;
   made.topic = std::move(topic);
   made.partition = partition;

@@ -9,14 +9,16 @@ namespace {
 using metadata::ConfigRecord;
 using metadata::ConfigScope;
 
-void set(metadata::ClusterImage& image, ConfigScope scope, const std::string& name, const std::string& key,
-         std::optional<std::string> value) {
+void set(metadata::ClusterImage& image, ConfigScope scope, const std::string& name,
+         const std::string& key, std::optional<std::string> value) {
   REQUIRE(image.apply(ConfigRecord{scope, name, key, std::move(value)}).has_value());
 }
 
 }  // namespace
 
-TEST_CASE("config: what was given at the start yields to all brokers' setting, that to this broker's, and that to the topic's") {
+TEST_CASE(
+    "config: what was given at the start yields to all brokers' setting, that to this broker's, "
+    "and that to the topic's") {
   BrokerConfig config;
   config.node_id = 7;
   config.topic_defaults.retention_ms = 1;
@@ -39,7 +41,9 @@ TEST_CASE("config: what was given at the start yields to all brokers' setting, t
   REQUIRE(retention() == 1);
 }
 
-TEST_CASE("config: of two words for one setting the finer unit counts, and what is not known is left out") {
+TEST_CASE(
+    "config: of two words for one setting the finer unit counts, and what is not known is left "
+    "out") {
   BrokerConfig config;
   metadata::ClusterImage image;
   set(image, ConfigScope::broker, "", "log.retention.ms", "5");

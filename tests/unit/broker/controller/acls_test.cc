@@ -6,24 +6,33 @@ namespace faultline::controller::testing {
 namespace {
 
 acl::Binding reader_of(const std::string& topic) {
-  return {acl::ResourceType::topic, topic, acl::PatternType::literal, "User:a", "*", acl::Operation::read,
+  return {acl::ResourceType::topic,
+          topic,
+          acl::PatternType::literal,
+          "User:a",
+          "*",
+          acl::Operation::read,
           acl::Permission::allow};
 }
 
-TEST_CASE("controller: an ACL that comes and goes in one batch of records leaves all images equal (KAFKA-13889)") {
+TEST_CASE(
+    "controller: an ACL that comes and goes in one batch of records leaves all images equal "
+    "(KAFKA-13889)") {
   Cluster cluster;
   REQUIRE(cluster.controller.create_acl(reader_of("kept")).has_value());
   for (int round = 0; round < 2; ++round) {
     REQUIRE(cluster.controller.create_acl(reader_of("t")).has_value());
     REQUIRE(cluster.controller.create_acl(reader_of("t")).has_value());
-    const auto deleted = cluster.controller.delete_acls({{.name = "t"}, {.name = "t"}, {.operation = acl::Operation{0}}});
+    const auto deleted = cluster.controller.delete_acls(
+        {{.name = "t"}, {.name = "t"}, {.operation = acl::Operation{0}}});
     CHECK(deleted.at(0)->size() == 1);
     CHECK(deleted.at(1)->size() == 1);
     CHECK(deleted.at(2).error().code == ErrorCode::invalid_request);
   }
   cluster.commit();
   const auto snapshot = metadata::decode(metadata::encode(cluster.image().snapshot()));
-  CHECK(metadata::ClusterImage::from_snapshot(*snapshot)->acls().matching({}) == std::vector{reader_of("kept")});
+  CHECK(metadata::ClusterImage::from_snapshot(*snapshot)->acls().matching({}) ==
+        std::vector{reader_of("kept")});
 }
 
 TEST_CASE("controller: ACLs are limited by their number, by their weight, and for one request") {
@@ -37,7 +46,8 @@ TEST_CASE("controller: ACLs are limited by their number, by their weight, and fo
   SECTION("request") {}
   Cluster cluster(config);
   Outcome<> created;
-  for (int i = 0; created; ++i) created = cluster.controller.create_acl(reader_of(std::to_string(i)));
+  for (int i = 0; created; ++i)
+    created = cluster.controller.create_acl(reader_of(std::to_string(i)));
   CHECK(created.error().code == ErrorCode::policy_violation);
   CHECK(cluster.image().acls().size() == expected);
   static_cast<void>(cluster.controller.take_records());
@@ -45,7 +55,9 @@ TEST_CASE("controller: ACLs are limited by their number, by their weight, and fo
   CHECK(cluster.controller.create_acl(reader_of("0")).has_value());
 }
 
-TEST_CASE("controller: ACLs begin with the last upgraded broker, and that step leaves a lowered feature alone") {
+TEST_CASE(
+    "controller: ACLs begin with the last upgraded broker, and that step leaves a lowered feature "
+    "alone") {
   Cluster cluster;
   static_cast<void>(cluster.controller.take_records());
   REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 1}).has_value());
@@ -56,8 +68,10 @@ TEST_CASE("controller: ACLs begin with the last upgraded broker, and that step l
   REQUIRE(cluster.beat(1).has_value());
   cluster.fall_silent(1);
   CHECK(level_of(cluster.image(), metadata::metadata_version) == 2);
-  CHECK(cluster.controller.create_acl(reader_of("t")).error().code == ErrorCode::unsupported_version);
-  REQUIRE(cluster.controller.update_features({{"transaction.version", 1, LevelChange::down}}, false).has_value());
+  CHECK(cluster.controller.create_acl(reader_of("t")).error().code ==
+        ErrorCode::unsupported_version);
+  REQUIRE(cluster.controller.update_features({{"transaction.version", 1, LevelChange::down}}, false)
+              .has_value());
 
   cluster.come_back(1);
   cluster.pass(cluster.config.session_timeout);

@@ -9,7 +9,8 @@ TEST_CASE("controller: a broker is fenced until it has replayed its own registra
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   const BrokerEpoch epoch = cluster.epochs[1];
   CHECK(cluster.image().broker(1)->fenced);
-  Outcome<HeartbeatResult> response = cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
+  Outcome<HeartbeatResult> response =
+      cluster.controller.heartbeat(cluster.now, {1, epoch, epoch, false, false});
   REQUIRE(response.has_value());
   CHECK_FALSE(response->caught_up);
   CHECK(response->fenced);
@@ -18,7 +19,9 @@ TEST_CASE("controller: a broker is fenced until it has replayed its own registra
   CHECK_FALSE(response->fenced);
 }
 
-TEST_CASE("controller: registering again with the same incarnation keeps the epoch, another one gets a greater one") {
+TEST_CASE(
+    "controller: registering again with the same incarnation keeps the epoch, another one gets a "
+    "greater one") {
   Cluster cluster;
   Registration request = cluster.registration(1);
   const BrokerEpoch epoch = *cluster.submit(request);
@@ -32,10 +35,13 @@ TEST_CASE("controller: registering again with the same incarnation keeps the epo
   CHECK(cluster.submit(elsewhere).error().code == ErrorCode::duplicate_broker_registration);
   cluster.fall_silent(1);
   CHECK(*cluster.submit(cluster.registration(1)) > epoch);
-  CHECK(cluster.controller.heartbeat(cluster.now, {1, epoch, 100, false, false}).error().code == ErrorCode::stale_broker_epoch);
+  CHECK(cluster.controller.heartbeat(cluster.now, {1, epoch, 100, false, false}).error().code ==
+        ErrorCode::stale_broker_epoch);
 }
 
-TEST_CASE("controller: a broker that is started again on its own disk need not wait until its session ends") {
+TEST_CASE(
+    "controller: a broker that is started again on its own disk need not wait until its session "
+    "ends") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -93,7 +99,9 @@ TEST_CASE("controller: a broker of another cluster, or with another's directory,
   CHECK(cluster.submit(request).error().code == ErrorCode::invalid_registration);
 }
 
-TEST_CASE("controller: a broker that is silent for a session is fenced, and its partitions get other leaders in new epochs") {
+TEST_CASE(
+    "controller: a broker that is silent for a session is fenced, and its partitions get other "
+    "leaders in new epochs") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -118,8 +126,8 @@ TEST_CASE("controller: a new controller gives each broker a whole session") {
 }
 
 TEST_CASE(
-    "controller: one that was paused for longer than a session reads the heartbeats that came meanwhile before it fences a "
-    "broker") {
+    "controller: one that was paused for longer than a session reads the heartbeats that came "
+    "meanwhile before it fences a broker") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
@@ -136,13 +144,16 @@ TEST_CASE(
   CHECK(cluster.image().broker(2)->fenced);  // it is gone indeed
 }
 
-TEST_CASE("controller: the session of a broker that was the controller as well goes on, but half of one is left to it at least") {
+TEST_CASE(
+    "controller: the session of a broker that was the controller as well goes on, but half of one "
+    "is left to it at least") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const Duration session = cluster.config.session_timeout;
   const Duration silent = GENERATE_COPY(as<Duration>(), session / 4, session);
   cluster.now += silent;
-  cluster.controller.lead(cluster.now, cluster.replayed, LastController{.node = 1, .heard = cluster.now - silent});
+  cluster.controller.lead(cluster.now, cluster.replayed,
+                          LastController{.node = 1, .heard = cluster.now - silent});
   cluster.pass(session - std::min(silent, session / 2) - 1ms);
   CHECK_FALSE(cluster.image().broker(1)->fenced);
   cluster.pass(1ms);
@@ -154,7 +165,8 @@ TEST_CASE("controller: a new incarnation leads nothing that the one before it le
   Cluster cluster;
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
-  cluster.now += cluster.config.session_timeout;  // its session is over, but the controller has not looked yet
+  // its session is over, but the controller has not looked yet
+  cluster.now += cluster.config.session_timeout;
   REQUIRE(cluster.submit(cluster.registration(1)).has_value());
   CHECK(cluster.at(orders).leader == no_broker);
   CHECK(cluster.at(orders).leader_epoch == 1);
@@ -164,7 +176,9 @@ TEST_CASE("controller: a new incarnation leads nothing that the one before it le
   CHECK(cluster.at(orders).leader_epoch == 2);
 }
 
-TEST_CASE("controller: a broker that goes down in order leaves when all brokers know that it leads nothing") {
+TEST_CASE(
+    "controller: a broker that goes down in order leaves when all brokers know that it leads "
+    "nothing") {
   Cluster cluster;
   for (const BrokerId id : {1, 2}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -184,7 +198,8 @@ TEST_CASE("controller: a new controller lets no broker go before all brokers kno
   for (const BrokerId id : {1, 2}) cluster.join(id);
   REQUIRE_FALSE(cluster.beat(1, true)->may_shut_down);
   cluster.controller.lead(cluster.now, cluster.replayed);
-  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);  // broker 2 has not told the new controller yet what it has applied
+  // broker 2 has not told the new controller yet what it has applied
+  CHECK_FALSE(cluster.beat(1, true)->may_shut_down);
   REQUIRE(cluster.beat(2).has_value());
   CHECK(cluster.beat(1, true)->may_shut_down);
 }
@@ -192,7 +207,8 @@ TEST_CASE("controller: a new controller lets no broker go before all brokers kno
 TEST_CASE("controller: a broker whose disk has failed stays fenced, whatever it has replayed") {
   Cluster cluster;
   cluster.join(1);
-  const Heartbeat failed{.broker_id = 1, .broker_epoch = cluster.epochs[1], .applied = 100, .wants_fence = true};
+  const Heartbeat failed{
+      .broker_id = 1, .broker_epoch = cluster.epochs[1], .applied = 100, .wants_fence = true};
   for (int i = 0; i < 2; ++i) {
     CHECK(cluster.controller.heartbeat(cluster.now, failed)->fenced);
     cluster.commit();
@@ -203,7 +219,8 @@ TEST_CASE("controller: only a fenced broker is unregistered") {
   Cluster cluster;
   cluster.join(1);
   CHECK(cluster.controller.unregister_broker(1).error().code == ErrorCode::invalid_request);
-  CHECK(cluster.controller.unregister_broker(7).error().code == ErrorCode::broker_id_not_registered);
+  CHECK(cluster.controller.unregister_broker(7).error().code ==
+        ErrorCode::broker_id_not_registered);
   cluster.fall_silent(1);
   CHECK(cluster.controller.unregister_broker(1).has_value());
   cluster.commit();
@@ -213,10 +230,13 @@ TEST_CASE("controller: only a fenced broker is unregistered") {
 TEST_CASE("controller: producer ids are given away once, to registered brokers") {
   Cluster cluster;
   cluster.join(1);
-  const Outcome<ProducerIdBlock> first = cluster.controller.allocate_producer_ids(1, cluster.epochs[1]);
-  const Outcome<ProducerIdBlock> second = cluster.controller.allocate_producer_ids(1, cluster.epochs[1]);
+  const Outcome<ProducerIdBlock> first =
+      cluster.controller.allocate_producer_ids(1, cluster.epochs[1]);
+  const Outcome<ProducerIdBlock> second =
+      cluster.controller.allocate_producer_ids(1, cluster.epochs[1]);
   CHECK(second->first == first->first + first->count);
-  CHECK(cluster.controller.allocate_producer_ids(1, cluster.epochs[1] + 1).error().code == ErrorCode::stale_broker_epoch);
+  CHECK(cluster.controller.allocate_producer_ids(1, cluster.epochs[1] + 1).error().code ==
+        ErrorCode::stale_broker_epoch);
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ struct Cluster {
   std::uint64_t incarnations = 0;
   metadata::ClusterImage replayed;  // what a broker that applies all records has
 
-  explicit Cluster(ControllerConfig with = test_config()) : config(with), controller(with, RandomStream(42)) {
+  explicit Cluster(ControllerConfig with = test_config())
+      : config(with), controller(with, RandomStream(42)) {
     controller.lead(now, {});
   }
 
@@ -45,7 +46,8 @@ struct Cluster {
 
   /// Commits the controller's records as a quorum would, and checks the resulting state.
   void commit() {
-    for (const metadata::Record& record : controller.take_records()) REQUIRE(replayed.apply(record).has_value());
+    for (const metadata::Record& record : controller.take_records())
+      REQUIRE(replayed.apply(record).has_value());
     REQUIRE(replayed == image());
     const std::vector<std::string> broken = image().broken_invariants();
     if (!broken.empty()) FAIL(broken.front());
@@ -97,7 +99,8 @@ struct Cluster {
 
   void hear_all_but(BrokerId id) {
     for (const auto& [other, broker] : image().brokers()) {
-      if (other != id && !broker.fenced) (void)controller.heartbeat(now, {other, epochs[other], image().applied(), false, false});
+      if (other != id && !broker.fenced)
+        (void)controller.heartbeat(now, {other, epochs[other], image().applied(), false, false});
     }
   }
 
@@ -124,7 +127,8 @@ struct Cluster {
   }
 
   /// Creates a topic with one partition on exactly these brokers.
-  TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas, std::vector<ConfigEdit> edits = {}) {
+  TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas,
+                         std::vector<ConfigEdit> edits = {}) {
     NewTopic wanted;
     wanted.name = name;
     wanted.assignment = {std::move(replicas)};
@@ -135,7 +139,9 @@ struct Cluster {
     return {created->id, 0};
   }
 
-  const PartitionRecord& at(const TopicIdPartition& name) const { return *image().partition(name.topic_id, name.partition); }
+  const PartitionRecord& at(const TopicIdPartition& name) const {
+    return *image().partition(name.topic_id, name.partition);
+  }
 
   AlterPartition isr_change(const TopicIdPartition& name, const std::vector<BrokerId>& isr) {
     const PartitionRecord& partition = at(name);

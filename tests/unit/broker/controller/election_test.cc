@@ -15,11 +15,13 @@ Cluster three_brokers(ControllerConfig config = test_config()) {
 }
 
 TEST_CASE(
-    "controller: while the ISR is too small, a replica that leaves it stays eligible, and is elected when the ISR is empty") {
+    "controller: while the ISR is too small, a replica that leaves it stays eligible, and is "
+    "elected when the ISR is empty") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   cluster.fall_silent(3);
-  CHECK(cluster.at(orders).elr.empty());  // two are enough: something may be committed without the third
+  // two are enough: something may be committed without the third
+  CHECK(cluster.at(orders).elr.empty());
   cluster.fall_silent(2);
   CHECK(cluster.at(orders).isr == Ids{1});
   CHECK(cluster.at(orders).elr == Ids{2});
@@ -36,12 +38,15 @@ TEST_CASE(
   CHECK_FALSE(cluster.at(orders).recovering);
 }
 
-TEST_CASE("controller: like Kafka, the last leader leads again after a power loss, unless Kafka 4 has an eligible replica") {
+TEST_CASE(
+    "controller: like Kafka, the last leader leads again after a power loss, unless Kafka 4 has an "
+    "eligible replica") {
   ControllerConfig config = test_config();
   config.eligible_leaders = GENERATE(false, true);
   config.compares_logs = false;
   Cluster cluster = three_brokers(config);
-  const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
+  const TopicIdPartition orders =
+      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
   cluster.come_back(3);
   CHECK(cluster.at(orders).leader == no_broker);
@@ -66,8 +71,10 @@ TEST_CASE("controller: a replica that may have lost data is neither in the ISR n
   using Request = Registration&;
   const std::vector<ConfigEdit> page_cache{{"flush.messages", "100"}};
   CHECK(lose_all_but([](Request, TopicIdPartition, BrokerEpoch) {}, {}));
-  CHECK_FALSE(lose_all_but([](Request r, TopicIdPartition, BrokerEpoch) { r.directories = {Uuid::of(3, 3)}; }, {}));
-  CHECK_FALSE(lose_all_but([](Request r, TopicIdPartition name, BrokerEpoch) { r.damaged = {name}; }, {}));
+  CHECK_FALSE(lose_all_but(
+      [](Request r, TopicIdPartition, BrokerEpoch) { r.directories = {Uuid::of(3, 3)}; }, {}));
+  CHECK_FALSE(
+      lose_all_but([](Request r, TopicIdPartition name, BrokerEpoch) { r.damaged = {name}; }, {}));
   CHECK_FALSE(lose_all_but(
       [](Request r, TopicIdPartition name, BrokerEpoch before) {
         r.damaged = {name};
@@ -75,14 +82,20 @@ TEST_CASE("controller: a replica that may have lost data is neither in the ISR n
       },
       {}));
   CHECK_FALSE(lose_all_but([](Request, TopicIdPartition, BrokerEpoch) {}, page_cache));
-  CHECK(lose_all_but([](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before; }, page_cache));
+  CHECK(lose_all_but(
+      [](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before; },
+      page_cache));
   // An earlier incarnation went down in order, the last one did not.
-  CHECK_FALSE(lose_all_but([](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before - 1; }, page_cache));
+  CHECK_FALSE(lose_all_but(
+      [](Request r, TopicIdPartition, BrokerEpoch before) { r.previous_epoch = before - 1; },
+      page_cache));
 }
 
 TEST_CASE(
-    "controller: whose default it is that acknowledges from the page cache, of all brokers or its own, it may have lost data") {
-  const auto stays_eligible = [](const std::string& broker, const std::string& of_all, const std::string& of_one) {
+    "controller: whose default it is that acknowledges from the page cache, of all brokers or its "
+    "own, it may have lost data") {
+  const auto stays_eligible = [](const std::string& broker, const std::string& of_all,
+                                 const std::string& of_one) {
     Cluster cluster = three_brokers();
     const TopicIdPartition orders = cluster.topic("orders", {1});
     const auto set = [&](const std::string& name, const std::string& value) {
@@ -103,7 +116,9 @@ TEST_CASE(
   CHECK(stays_eligible("1", "100", "1"));
 }
 
-TEST_CASE("controller: when no replica is known to have everything, the longest log of those that had it last wins, uncleanly") {
+TEST_CASE(
+    "controller: when no replica is known to have everything, the longest log of those that had it "
+    "last wins, uncleanly") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -119,13 +134,16 @@ TEST_CASE("controller: when no replica is known to have everything, the longest 
   CHECK(cluster.at(orders).leader == no_broker);
   REQUIRE(cluster.beat(1)->log_ends_wanted.size() == 1);
 
-  REQUIRE(cluster.controller.report_log_end({3, cluster.epochs[3], orders, {{3, 900}}}).has_value());
+  REQUIRE(
+      cluster.controller.report_log_end({3, cluster.epochs[3], orders, {{3, 900}}}).has_value());
   REQUIRE(cluster.controller.report_log_end({1, cluster.epochs[1], orders, {{4, 80}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == no_broker);
-  CHECK(cluster.controller.report_log_end({2, cluster.epochs[2] - 1, orders, {{5, 99}}}).error().code ==
-        ErrorCode::stale_broker_epoch);
-  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{5, 70}}}).has_value());  // the later epoch counts
+  CHECK(cluster.controller.report_log_end({2, cluster.epochs[2] - 1, orders, {{5, 99}}})
+            .error()
+            .code == ErrorCode::stale_broker_epoch);
+  // the later epoch counts
+  REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{5, 70}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
   CHECK(cluster.at(orders).isr == Ids{2});
@@ -133,7 +151,9 @@ TEST_CASE("controller: when no replica is known to have everything, the longest 
   CHECK(cluster.at(orders).last_known_elr.empty());
 }
 
-TEST_CASE("controller: a replica that was left behind is elected if the replicas that had everything have less by now") {
+TEST_CASE(
+    "controller: a replica that was left behind is elected if the replicas that had everything "
+    "have less by now") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   for (const BrokerId id : {3, 2, 1}) cluster.fall_silent(id);
@@ -172,10 +192,13 @@ TEST_CASE("controller: where a log ended before it was to decide is asked again"
   CHECK(cluster.at(orders).leader == 1);
 }
 
-TEST_CASE("controller: a damaged log is remembered, so that an empty one is not elected when the last disk is lost") {
+TEST_CASE(
+    "controller: a damaged log is remembered, so that an empty one is not elected when the last "
+    "disk is lost") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
-  cluster.fall_silent(3);  // Broker 3 falls behind while the other two satisfy the minimum ISR size.
+  // Broker 3 falls behind while the other two satisfy the minimum ISR size.
+  cluster.fall_silent(3);
   cluster.fall_silent(2);
   cluster.come_back(2, [&](Registration& request) { request.damaged = {orders}; });
   REQUIRE(cluster.at(orders).leader == 1);
@@ -189,10 +212,12 @@ TEST_CASE("controller: a damaged log is remembered, so that an empty one is not 
   CHECK(cluster.at(orders).leader == no_broker);
   CHECK(cluster.beat(2)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
   for (const BrokerId id : {1, 3}) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{3, 900}}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{3, 900}}})
+                .has_value());
   }
   cluster.commit();
-  CHECK(cluster.at(orders).leader == no_broker);  // the one that had everything has not said what it kept
+  // the one that had everything has not said what it kept
+  CHECK(cluster.at(orders).leader == no_broker);
   REQUIRE(cluster.controller.report_log_end({2, cluster.epochs[2], orders, {{4, 80}}}).has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 2);
@@ -200,7 +225,8 @@ TEST_CASE("controller: a damaged log is remembered, so that an empty one is not 
   CHECK(cluster.at(orders).last_known_elr.empty());
 }
 
-TEST_CASE("controller: a damaged log is forgotten once enough others are in sync, or on another disk") {
+TEST_CASE(
+    "controller: a damaged log is forgotten once enough others are in sync, or on another disk") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, two_in_sync);
   const auto damaged = [&](Registration& request) { request.damaged = {orders}; };
@@ -220,7 +246,9 @@ TEST_CASE("controller: a damaged log is forgotten once enough others are in sync
   CHECK(cluster.at(orders).leader == 1);
 }
 
-TEST_CASE("controller: when all replicas that had everything have lost their disks, every replica is asked what it has") {
+TEST_CASE(
+    "controller: when all replicas that had everything have lost their disks, every replica is "
+    "asked what it has") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -238,7 +266,9 @@ TEST_CASE("controller: when all replicas that had everything have lost their dis
   CHECK(cluster.at(orders).recovering);
 }
 
-TEST_CASE("controller: log ends that were reported before an election are asked for again when the leader is lost") {
+TEST_CASE(
+    "controller: log ends that were reported before an election are asked for again when the "
+    "leader is lost") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   std::uint64_t disks = 0;
@@ -248,7 +278,8 @@ TEST_CASE("controller: log ends that were reported before an election are asked 
   };
   const auto lose_the_disk_of = [&](BrokerId id) {
     cluster.fall_silent(id);
-    cluster.come_back(id, [&](Registration& request) { request.directories = {Uuid::of(3, ++disks)}; });
+    cluster.come_back(id,
+                      [&](Registration& request) { request.directories = {Uuid::of(3, ++disks)}; });
     REQUIRE(cluster.at(orders).last_known_elr == Ids{1, 2, 3});
   };
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -266,7 +297,9 @@ TEST_CASE("controller: log ends that were reported before an election are asked 
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: an unclean election that does not wait for all log ends takes the longest log that is known") {
+TEST_CASE(
+    "controller: an unclean election that does not wait for all log ends takes the longest log "
+    "that is known") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -291,7 +324,9 @@ TEST_CASE("controller: an unclean election that does not wait for all log ends t
   CHECK(cluster.at(orders).leader == expected);
 }
 
-TEST_CASE("controller: an unclean election while the eligible replica is down takes the longest of the other logs") {
+TEST_CASE(
+    "controller: an unclean election while the eligible replica is down takes the longest of the "
+    "other logs") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -299,8 +334,10 @@ TEST_CASE("controller: an unclean election while the eligible replica is down ta
   REQUIRE(cluster.at(orders).elr == Ids{1});
   for (const BrokerId id : {2, 3}) {
     CHECK(cluster.beat(id)->log_ends_wanted == std::vector<TopicIdPartition>{orders});
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, 10 * id}}}).has_value());
-    CHECK(cluster.beat(id)->log_ends_wanted.empty());  // it is known, until the next leader is elected
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, 10 * id}}})
+                .has_value());
+    // it is known, until the next leader is elected
+    CHECK(cluster.beat(id)->log_ends_wanted.empty());
   }
   cluster.commit();
   CHECK(cluster.at(orders).leader == no_broker);  // the eligible replica is waited for
@@ -328,7 +365,9 @@ TEST_CASE("controller: where the log of an earlier incarnation ended does not co
   CHECK(cluster.at(orders).leader == 2);
 }
 
-TEST_CASE("controller: one that was unregistered may come back with nothing: all others are asked as well") {
+TEST_CASE(
+    "controller: one that was unregistered may come back with nothing: all others are asked as "
+    "well") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -348,7 +387,9 @@ TEST_CASE("controller: one that was unregistered may come back with nothing: all
   CHECK(cluster.at(orders).leader == 3);
 }
 
-TEST_CASE("controller: a replica that reported no log is waited for all the same, once its log end counts") {
+TEST_CASE(
+    "controller: a replica that reported no log is waited for all the same, once its log end "
+    "counts") {
   Cluster cluster = three_brokers();
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
@@ -371,11 +412,13 @@ TEST_CASE("controller: a replica that reported no log is waited for all the same
   CHECK(cluster.at(orders).leader == 2);
 }
 
-TEST_CASE("controller: with KIP-966 put back, the last one in sync leads again though it has lost data") {
+TEST_CASE(
+    "controller: with KIP-966 put back, the last one in sync leads again though it has lost data") {
   for (const bool mistaken : {false, true}) {
     const ArmedBugs armed(mistaken ? std::vector{&bugs::kip_966} : std::vector<const Bug*>());
     Cluster cluster = three_brokers(test_config());
-    const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
+    const TopicIdPartition orders = cluster.topic(
+        "orders", {1, 2, 3}, {{"min.insync.replicas", "2"}, {"flush.messages", "100"}});
     REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
     cluster.fall_silent(1);
     cluster.come_back(1);  // its acknowledgements were in the page cache
@@ -384,20 +427,22 @@ TEST_CASE("controller: with KIP-966 put back, the last one in sync leads again t
   }
 }
 
-TEST_CASE("controller: an unclean leader is elected only where that is allowed, and recovers alone") {
+TEST_CASE(
+    "controller: an unclean leader is elected only where that is allowed, and recovers alone") {
   for (const bool allowed : {false, true}) {
     ControllerConfig config = test_config();
     config.default_unclean_election = !allowed;  // the topic's own word counts
     Cluster cluster = three_brokers(config);
-    const TopicIdPartition orders =
-        cluster.topic("orders", {1, 2}, {{"unclean.leader.election.enable", allowed ? "true" : "false"}});
+    const TopicIdPartition orders = cluster.topic(
+        "orders", {1, 2}, {{"unclean.leader.election.enable", allowed ? "true" : "false"}});
     REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());  // Broker 2 falls behind.
     cluster.fall_silent(1);
     CHECK((cluster.at(orders).leader == 2) == allowed);
     CHECK(cluster.at(orders).recovering == allowed);
     if (!allowed) {
       CHECK(cluster.at(orders).elr == Ids{1});
-      CHECK(cluster.controller.elect_leader(orders, Election::unclean).has_value());  // an operator may
+      // an operator may
+      CHECK(cluster.controller.elect_leader(orders, Election::unclean).has_value());
       cluster.commit();
       CHECK(cluster.at(orders).leader == 2);
     }
@@ -411,9 +456,12 @@ TEST_CASE("controller: an unclean leader is elected only where that is allowed, 
   }
 }
 
-TEST_CASE("controller: a replica that is only being added is not elected uncleanly unless an operator asks for it") {
+TEST_CASE(
+    "controller: a replica that is only being added is not elected uncleanly unless an operator "
+    "asks for it") {
   Cluster cluster = three_brokers();
-  const TopicIdPartition orders = cluster.topic("orders", {1}, {{"unclean.leader.election.enable", "true"}});
+  const TopicIdPartition orders =
+      cluster.topic("orders", {1}, {{"unclean.leader.election.enable", "true"}});
   cluster.fall_silent(1);
   REQUIRE(cluster.controller.reassign(orders, Ids{2}).has_value());
   cluster.commit();
@@ -423,7 +471,9 @@ TEST_CASE("controller: a replica that is only being added is not elected unclean
   CHECK(cluster.at(orders).leader == 2);
 }
 
-TEST_CASE("controller: of those that are not only being added the longest log wins, though one that is has a longer one") {
+TEST_CASE(
+    "controller: of those that are not only being added the longest log wins, though one that is "
+    "has a longer one") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -432,9 +482,12 @@ TEST_CASE("controller: of those that are not only being added the longest log wi
   cluster.commit();
   cluster.fall_silent(1);
   for (const auto& [id, end] : std::map<BrokerId, std::int64_t>{{2, 10}, {3, 90}, {4, 95}}) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}})
+                .has_value());
   }
-  REQUIRE(cluster.controller.alter_config(ConfigScope::topic, "orders", {{"unclean.leader.election.enable", "true"}}, false)
+  REQUIRE(cluster.controller
+              .alter_config(ConfigScope::topic, "orders",
+                            {{"unclean.leader.election.enable", "true"}}, false)
               .has_value());
   cluster.commit();
   CHECK(cluster.at(orders).leader == 3);
@@ -448,7 +501,8 @@ TEST_CASE("controller: where the log of a replica ended is forgotten with the re
   cluster.commit();
   cluster.fall_silent(1);
   const auto report = [&](BrokerId id, std::int64_t end) {
-    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}}).has_value());
+    REQUIRE(cluster.controller.report_log_end({id, cluster.epochs[id], orders, {{4, end}}})
+                .has_value());
   };
   report(2, 500);
   report(3, 400);
@@ -488,19 +542,28 @@ TEST_CASE("controller: a leader's report is checked in Kafka's order") {
   // Each request is wrong in what is checked second as well.
   CHECK(code_of([](AlterPartition& r) { r.leader_broker_epoch = 77, r.partition.partition = 5; }) ==
         ErrorCode::stale_broker_epoch);
-  CHECK(code_of([](AlterPartition& r) { r.partition.partition = 5, r.leader_epoch = 9; }) == ErrorCode::unknown_topic_id);
-  CHECK(code_of([](AlterPartition& r) { r.leader_epoch = 9, r.partition_epoch = -1; }) == ErrorCode::not_controller);
-  CHECK(code_of([](AlterPartition& r) { r.partition_epoch = 9, r.leader_epoch = -1; }) == ErrorCode::not_controller);
-  CHECK(code_of([&](AlterPartition& r) { r.leader_epoch = -1, r.leader = 2, r.leader_broker_epoch = cluster.epochs[2]; }) ==
-        ErrorCode::fenced_leader_epoch);
-  CHECK(code_of([&](AlterPartition& r) { r.leader = 2, r.leader_broker_epoch = cluster.epochs[2], r.partition_epoch = -1; }) ==
-        ErrorCode::invalid_request);
-  CHECK(code_of([](AlterPartition& r) { r.partition_epoch = -1, r.isr = {}; }) == ErrorCode::invalid_update_version);
+  CHECK(code_of([](AlterPartition& r) { r.partition.partition = 5, r.leader_epoch = 9; }) ==
+        ErrorCode::unknown_topic_id);
+  CHECK(code_of([](AlterPartition& r) { r.leader_epoch = 9, r.partition_epoch = -1; }) ==
+        ErrorCode::not_controller);
+  CHECK(code_of([](AlterPartition& r) { r.partition_epoch = 9, r.leader_epoch = -1; }) ==
+        ErrorCode::not_controller);
+  CHECK(code_of([&](AlterPartition& r) {
+          r.leader_epoch = -1, r.leader = 2, r.leader_broker_epoch = cluster.epochs[2];
+        }) == ErrorCode::fenced_leader_epoch);
+  CHECK(code_of([&](AlterPartition& r) {
+          r.leader = 2, r.leader_broker_epoch = cluster.epochs[2], r.partition_epoch = -1;
+        }) == ErrorCode::invalid_request);
+  CHECK(code_of([](AlterPartition& r) { r.partition_epoch = -1, r.isr = {}; }) ==
+        ErrorCode::invalid_update_version);
   CHECK(code_of([](AlterPartition& r) { r.isr = {}; }) == ErrorCode::invalid_request);
   CHECK(code_of([](AlterPartition& r) { r.isr.push_back({3, 0}); }) == ErrorCode::invalid_request);
-  CHECK(code_of([](AlterPartition& r) { r.isr.push_back(r.isr[0]); }) == ErrorCode::invalid_request);
+  CHECK(code_of([](AlterPartition& r) { r.isr.push_back(r.isr[0]); }) ==
+        ErrorCode::invalid_request);
   CHECK(code_of([](AlterPartition& r) { r.recovering = true; }) == ErrorCode::invalid_request);
-  CHECK(code_of([](AlterPartition& r) { r.isr.push_back({2, 0}); }) == ErrorCode::ineligible_replica);  // not that incarnation
+  // not that incarnation
+  CHECK(code_of([](AlterPartition& r) { r.isr.push_back({2, 0}); }) ==
+        ErrorCode::ineligible_replica);
   CHECK(code_of([](AlterPartition&) {}) == ErrorCode::none);
   CHECK(code_of([](AlterPartition&) {}) == ErrorCode::invalid_update_version);  // once
 }
@@ -513,7 +576,9 @@ TEST_CASE("controller: a report that changes nothing is accepted once all the sa
   CHECK(cluster.alter(same).error().code == ErrorCode::invalid_update_version);
 }
 
-TEST_CASE("controller: with KAFKA-14154 put back, a controller that is behind fences a leader that is not") {
+TEST_CASE(
+    "controller: with KAFKA-14154 put back, a controller that is behind fences a leader that is "
+    "not") {
   const ArmedBugs armed({&bugs::kafka_14154});
   Cluster cluster = three_brokers(test_config());
   AlterPartition ahead = cluster.isr_change(cluster.topic("orders", {1, 2}), {1});
@@ -521,7 +586,9 @@ TEST_CASE("controller: with KAFKA-14154 put back, a controller that is behind fe
   CHECK(cluster.alter(ahead).error().code == ErrorCode::fenced_leader_epoch);
 }
 
-TEST_CASE("controller: with Kafka 0.8 put back, a replica that was left behind is elected though that is not allowed") {
+TEST_CASE(
+    "controller: with Kafka 0.8 put back, a replica that was left behind is elected though that is "
+    "not allowed") {
   const ArmedBugs armed({&bugs::kafka_0_8});
   Cluster cluster = three_brokers(test_config());
   const TopicIdPartition orders = cluster.topic("orders", {1, 2}, two_in_sync);
@@ -536,17 +603,23 @@ TEST_CASE("controller: fenced brokers, and those that go down, do not join an IS
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1})).has_value());
   REQUIRE(cluster.beat(2, true).has_value());
-  CHECK(cluster.alter(cluster.isr_change(orders, {1, 2})).error().code == ErrorCode::ineligible_replica);
+  CHECK(cluster.alter(cluster.isr_change(orders, {1, 2})).error().code ==
+        ErrorCode::ineligible_replica);
   cluster.fall_silent(2);
-  CHECK(cluster.alter(cluster.isr_change(orders, {1, 2})).error().code == ErrorCode::ineligible_replica);
+  CHECK(cluster.alter(cluster.isr_change(orders, {1, 2})).error().code ==
+        ErrorCode::ineligible_replica);
   cluster.come_back(2);
   CHECK(cluster.alter(cluster.isr_change(orders, {1, 2}))->isr == Ids{1, 2});
 }
 
-TEST_CASE("controller: a minimum that is changed for all brokers ends the eligibility under the old one") {
+TEST_CASE(
+    "controller: a minimum that is changed for all brokers ends the eligibility under the old "
+    "one") {
   Cluster cluster = three_brokers();
   const auto change_minimum = [&](const std::string& minimum) {
-    REQUIRE(cluster.controller.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", minimum}}, false).has_value());
+    REQUIRE(cluster.controller
+                .alter_config(ConfigScope::broker, "", {{"min.insync.replicas", minimum}}, false)
+                .has_value());
     cluster.commit();
   };
   change_minimum("3");
@@ -563,14 +636,18 @@ TEST_CASE("controller: a changed minimum ends the eligibility under the old one"
   cluster.fall_silent(3);
   cluster.fall_silent(2);
   REQUIRE(cluster.at(orders).elr == Ids{2});
-  REQUIRE(cluster.controller.alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", "3"}}, false).has_value());
+  REQUIRE(cluster.controller
+              .alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", "3"}}, false)
+              .has_value());
   cluster.commit();
   CHECK(cluster.at(orders).elr.empty());
   cluster.fall_silent(1);
   REQUIRE(cluster.at(orders).elr == Ids{1});
   // The same with an empty ISR: the replicas that were eligible are still worth waiting for.
-  REQUIRE(
-      cluster.controller.alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", std::nullopt}}, false).has_value());
+  REQUIRE(cluster.controller
+              .alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", std::nullopt}},
+                            false)
+              .has_value());
   cluster.commit();
   CHECK(cluster.at(orders).elr.empty());
   CHECK(cluster.at(orders).last_known_elr == Ids{2, 1});
@@ -583,13 +660,15 @@ TEST_CASE("controller: the preferred leader gets its partitions back") {
   Cluster cluster = three_brokers(config);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
   cluster.fall_silent(1);
-  CHECK(cluster.controller.elect_leader(orders, Election::preferred).error().code == ErrorCode::preferred_leader_not_available);
+  CHECK(cluster.controller.elect_leader(orders, Election::preferred).error().code ==
+        ErrorCode::preferred_leader_not_available);
   cluster.come_back(1);
   REQUIRE(cluster.alter(cluster.isr_change(orders, {2, 1})).has_value());
   CHECK(cluster.at(orders).leader == 2);
   SECTION("when an operator asks") {
     CHECK(cluster.controller.elect_leader(orders, Election::preferred).has_value());
-    CHECK(cluster.controller.elect_leader(orders, Election::preferred).error().code == ErrorCode::election_not_needed);
+    CHECK(cluster.controller.elect_leader(orders, Election::preferred).error().code ==
+          ErrorCode::election_not_needed);
   }
   SECTION("and from time to time") {
     const Time before = cluster.now;

@@ -18,11 +18,14 @@ void join(Cluster& cluster, BrokerId id, std::vector<metadata::FeatureRange> fea
   REQUIRE(cluster.submit(request).has_value());
 }
 
-TEST_CASE("controller: a new cluster has every feature at its highest level, and a later controller leaves them alone") {
+TEST_CASE(
+    "controller: a new cluster has every feature at its highest level, and a later controller "
+    "leaves them alone") {
   Cluster cluster(two_features());
   cluster.commit();
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"layout", 3}, {"striping", 2}});
-  REQUIRE(cluster.controller.update_features(Updates{{"striping", 0, LevelChange::down}}, false).has_value());
+  REQUIRE(cluster.controller.update_features(Updates{{"striping", 0, LevelChange::down}}, false)
+              .has_value());
   cluster.commit();
   cluster.controller.lead(cluster.now, cluster.replayed);
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"layout", 3}});
@@ -45,20 +48,29 @@ TEST_CASE("controller: levels rise and fall as they are told to, and are kept in
   CHECK(update({{"layout", 4, LevelChange::up}}) == ErrorCode::invalid_update_version);
   CHECK(update({{"layout", 0, LevelChange::down}}) == ErrorCode::invalid_update_version);
   CHECK(update({{"no.such", 1, LevelChange::up}}) == ErrorCode::invalid_update_version);
-  CHECK(update({{"striping", 1, LevelChange::down}, {"striping", 2, LevelChange::up}}) == ErrorCode::invalid_request);
-  CHECK(update({{"layout", 3, LevelChange::up}, {"no.such", 1, LevelChange::up}}) == ErrorCode::invalid_update_version);
+  CHECK(update({{"striping", 1, LevelChange::down}, {"striping", 2, LevelChange::up}}) ==
+        ErrorCode::invalid_request);
+  CHECK(update({{"layout", 3, LevelChange::up}, {"no.such", 1, LevelChange::up}}) ==
+        ErrorCode::invalid_update_version);
   CHECK(cluster.image().features().at("layout") == 2);  // all or none
-  CHECK(metadata::ClusterImage::from_snapshot(cluster.image().snapshot())->features() == cluster.image().features());
+  CHECK(metadata::ClusterImage::from_snapshot(cluster.image().snapshot())->features() ==
+        cluster.image().features());
 }
 
-TEST_CASE("controller: a level is not raised over the head of a broker, nor may one join that does not know it") {
+TEST_CASE(
+    "controller: a level is not raised over the head of a broker, nor may one join that does not "
+    "know it") {
   Cluster cluster(two_features());
-  REQUIRE(cluster.controller.update_features(Updates{{"layout", 1, LevelChange::down}, {"striping", 0, LevelChange::down}}, false)
-              .has_value());
+  REQUIRE(
+      cluster.controller
+          .update_features(
+              Updates{{"layout", 1, LevelChange::down}, {"striping", 0, LevelChange::down}}, false)
+          .has_value());
   cluster.commit();
   join(cluster, 1, {{"layout", 1, 2}});
   const auto raise = [&](const std::string& name, std::int16_t level) {
-    const Outcome<> result = cluster.controller.update_features(Updates{{name, level, LevelChange::up}}, false);
+    const Outcome<> result =
+        cluster.controller.update_features(Updates{{name, level, LevelChange::up}}, false);
     cluster.commit();
     return result ? ErrorCode::none : result.error().code;
   };
@@ -73,7 +85,9 @@ TEST_CASE("controller: a level is not raised over the head of a broker, nor may 
   CHECK(cluster.image().broker(2) == nullptr);
 }
 
-TEST_CASE("controller: an older cluster gets coordinators and compaction with its last upgraded broker, and for good") {
+TEST_CASE(
+    "controller: an older cluster gets coordinators and compaction with its last upgraded broker, "
+    "and for good") {
   Cluster cluster;
   static_cast<void>(cluster.controller.take_records());
   REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 1}).has_value());
@@ -84,7 +98,9 @@ TEST_CASE("controller: an older cluster gets coordinators and compaction with it
   const TopicIdPartition offsets = cluster.topic("__consumer_offsets", {2});
   cluster.topic("orders", {2});
   const auto set_policy = [&](const std::string& topic, const std::string& policy) {
-    return cluster.controller.alter_config(ConfigScope::topic, topic, {{"cleanup.policy", policy}}, true).has_value();
+    return cluster.controller
+        .alter_config(ConfigScope::topic, topic, {{"cleanup.policy", policy}}, true)
+        .has_value();
   };
   cluster.fall_silent(1);  // it may come back as it is
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"metadata.version", 1}});
@@ -92,11 +108,15 @@ TEST_CASE("controller: an older cluster gets coordinators and compaction with it
 
   cluster.come_back(1);
   cluster.pass(cluster.config.session_timeout / 4);
-  CHECK(cluster.image().features() ==
-        metadata::FeatureLevels{{"group.version", 1}, {"metadata.version", 3}, {"transaction.version", 2}});
+  CHECK(cluster.image().features() == metadata::FeatureLevels{{"group.version", 1},
+                                                              {"metadata.version", 3},
+                                                              {"transaction.version", 2}});
   CHECK(set_policy("orders", "compact"));
-  CHECK_FALSE(cluster.controller.update_features(Updates{{"metadata.version", 1, LevelChange::down}}, false).has_value());
-  CHECK(cluster.image().config(ConfigScope::topic, "__consumer_offsets").at("cleanup.policy") == "compact");
+  CHECK_FALSE(
+      cluster.controller.update_features(Updates{{"metadata.version", 1, LevelChange::down}}, false)
+          .has_value());
+  CHECK(cluster.image().config(ConfigScope::topic, "__consumer_offsets").at("cleanup.policy") ==
+        "compact");
   CHECK_FALSE(set_policy("__consumer_offsets", "delete"));
   CHECK_FALSE(cluster.controller.create_partitions("__consumer_offsets", 2, {}, false).has_value());
   CHECK_FALSE(cluster.controller.delete_topic(offsets.topic_id).has_value());

@@ -28,8 +28,9 @@ struct Ghost {
   std::int32_t min_isr = 1;
   std::map<BrokerId, Log> logs;
   Log committed;
-  std::set<BrokerId> blank;    // came back on an empty disk, and have not been in sync since
-  std::set<BrokerId> had_all;  // when something was committed last, and have not lost their disks since
+  std::set<BrokerId> blank;  // came back on an empty disk, and have not been in sync since
+  // when something was committed last, and have not lost their disks since
+  std::set<BrokerId> had_all;
   std::map<std::int32_t, std::pair<BrokerId, BrokerEpoch>> led_by;  // by leader epoch
 };
 
@@ -40,8 +41,8 @@ class Model {
     for (const int min_isr : {1, 2}) {
       Ghost ghost;
       ghost.min_isr = min_isr;
-      ghost.name =
-          cluster_.topic("topic-" + std::to_string(min_isr), {0, 1, 2}, {{"min.insync.replicas", std::to_string(min_isr)}});
+      ghost.name = cluster_.topic("topic-" + std::to_string(min_isr), {0, 1, 2},
+                                  {{"min.insync.replicas", std::to_string(min_isr)}});
       ghosts_.push_back(std::move(ghost));
     }
   }
@@ -65,7 +66,8 @@ class Model {
   BrokerId any_broker() { return static_cast<BrokerId>(random_.below(brokers)); }
   Ghost& any_ghost() { return ghosts_[random_.below(ghosts_.size())]; }
   void take() {
-    for (const metadata::Record& record : cluster_.controller.take_records()) (void)cluster_.replayed.apply(record);
+    for (const metadata::Record& record : cluster_.controller.take_records())
+      (void)cluster_.replayed.apply(record);
   }
 
   void step() {
@@ -86,21 +88,23 @@ class Model {
   void fall_silent(BrokerId id) {
     const auto* broker = cluster_.image().broker(id);
     if (broker == nullptr || broker->fenced) return;
-    (void)cluster_.controller.heartbeat(cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), true, false});
+    (void)cluster_.controller.heartbeat(
+        cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), true, false});
     take();
     down_.insert(id);
   }
 
   void come_back(BrokerId id) {
     if (!down_.contains(id) && random_.below(4) != 0) return;  // else: too fast to be noticed
-    for (int half = 0; half < 2; ++half) {                     // its session is over; the others are heard at once
+    for (int half = 0; half < 2; ++half) {  // its session is over; the others are heard at once
       cluster_.now += cluster_.config.session_timeout / 2;
       cluster_.hear_all_but(id);
       if (half == 0) cluster_.controller.tick(cluster_.now);
     }
     Registration request = cluster_.registration(id);
     request.directories = cluster_.image().broker(id)->directories;
-    if (down_.contains(id) && random_.below(8) == 0) REQUIRE(cluster_.controller.unregister_broker(id).has_value());
+    if (down_.contains(id) && random_.below(8) == 0)
+      REQUIRE(cluster_.controller.unregister_broker(id).has_value());
     switch (random_.below(4)) {
       case 0:  // an empty disk
         request.directories = {Uuid::of(4, ++directories_)};
@@ -124,7 +128,8 @@ class Model {
     cluster_.epochs[id] = *epoch;
     take();
     look();
-    (void)cluster_.controller.heartbeat(cluster_.now, {id, *epoch, cluster_.image().applied(), false, false});
+    (void)cluster_.controller.heartbeat(cluster_.now,
+                                        {id, *epoch, cluster_.image().applied(), false, false});
     take();
     down_.erase(id);
   }
@@ -151,7 +156,8 @@ class Model {
     const Log& leader = ghost.logs[partition.leader];
     std::size_t end = leader.size();
     for (const BrokerId id : maximal_isr(ghost)) {
-      const auto differs = std::mismatch(leader.begin(), leader.end(), ghost.logs[id].begin(), ghost.logs[id].end());
+      const auto differs =
+          std::mismatch(leader.begin(), leader.end(), ghost.logs[id].begin(), ghost.logs[id].end());
       end = std::min(end, static_cast<std::size_t>(differs.first - leader.begin()));
     }
     if (end <= ghost.committed.size()) return;
@@ -160,24 +166,28 @@ class Model {
     ++commits_;
   }
 
-  // The committed ISR, and all replicas that may be in it once the reports that are under way have arrived.
+  // The committed ISR, and all replicas that may be in it once the reports that are under way have
+  // arrived.
   std::set<BrokerId> maximal_isr(const Ghost& ghost) const {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     std::set<BrokerId> members(partition.isr.begin(), partition.isr.end());
     for (const AlterPartition& report : reports_) {
-      if (report.partition != ghost.name || report.partition_epoch != partition.partition_epoch) continue;
+      if (report.partition != ghost.name || report.partition_epoch != partition.partition_epoch)
+        continue;
       for (const IsrMember& member : report.isr) members.insert(member.broker_id);
     }
     return members;
   }
 
-  // The leader takes in each replica that has all of its log, and drops one now and then. Its report may be late.
+  // The leader takes in each replica that has all of its log, and drops one now and then. Its
+  // report may be late.
   void report_isr(Ghost& ghost) {
     const PartitionRecord& partition = cluster_.at(ghost.name);
     if (partition.leader == no_broker) return;
     std::vector<BrokerId> isr;
     for (const BrokerId id : partition.replicas) {
-      const bool caught_up = ghost.logs[id] == ghost.logs[partition.leader] && cluster_.image().active(id);
+      const bool caught_up =
+          ghost.logs[id] == ghost.logs[partition.leader] && cluster_.image().active(id);
       const bool dropped = random_.below(4) == 0;
       if (id == partition.leader || (caught_up && !dropped)) isr.push_back(id);
     }
@@ -196,20 +206,22 @@ class Model {
     std::vector<BrokerId> all{0, 1, 2, 3};
     random_.shuffle(std::span(all));
     all.resize(3);
-    (void)cluster_.controller.reassign(ghost.name, random_.below(3) == 0 ? std::nullopt : std::optional(all));
+    (void)cluster_.controller.reassign(ghost.name,
+                                       random_.below(3) == 0 ? std::nullopt : std::optional(all));
     take();
   }
 
   void report_log_ends() {
     for (BrokerId id = 0; id < brokers; ++id) {
       if (!cluster_.image().active(id)) continue;
-      const Outcome<HeartbeatResult> response =
-          cluster_.controller.heartbeat(cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), false, false});
+      const Outcome<HeartbeatResult> response = cluster_.controller.heartbeat(
+          cluster_.now, {id, cluster_.epochs[id], cluster_.image().applied(), false, false});
       take();
       for (const TopicIdPartition& name : response->log_ends_wanted) {
         const Ghost& ghost = ghosts_[name == ghosts_[0].name ? 0 : 1];
         const auto log = ghost.logs.find(id);
-        const auto end = log == ghost.logs.end() ? 0 : static_cast<std::int64_t>(log->second.size());
+        const auto end =
+            log == ghost.logs.end() ? 0 : static_cast<std::int64_t>(log->second.size());
         (void)cluster_.controller.report_log_end({id, cluster_.epochs[id], name, {{0, end}}});
         take();
       }
@@ -229,23 +241,26 @@ class Model {
         for (const BrokerId id : partition.isr) ghost.blank.erase(id);
       }
       if (partition.leader == no_broker) continue;
-      const std::pair<BrokerId, BrokerEpoch> incarnation{partition.leader,
-                                                         cluster_.image().broker(partition.leader)->broker_epoch};
+      const std::pair<BrokerId, BrokerEpoch> incarnation{
+          partition.leader, cluster_.image().broker(partition.leader)->broker_epoch};
       const auto [leads, is_new] = ghost.led_by.try_emplace(partition.leader_epoch, incarnation);
       if (leads->second != incarnation) wrong_ = "an epoch is led twice";
       if (!is_new) continue;
       if (partition.recovering) {
         ++unclean_elections_;
-        const bool avoidable = std::any_of(ghost.had_all.begin(), ghost.had_all.end(), [&](BrokerId id) {
-          return contains(partition.replicas, id) && !ghost.logs[id].empty();
-        });
-        if (ghost.logs[partition.leader].empty() && ghost.blank.contains(partition.leader) && avoidable)
+        const bool avoidable =
+            std::any_of(ghost.had_all.begin(), ghost.had_all.end(), [&](BrokerId id) {
+              return contains(partition.replicas, id) && !ghost.logs[id].empty();
+            });
+        if (ghost.logs[partition.leader].empty() && ghost.blank.contains(partition.leader) &&
+            avoidable)
           wrong_ = "a disk without a log leads, and others have kept something";
         ghost.committed = ghost.logs[partition.leader];  // what it lacks is lost, and known to be
         ghost.had_all = {partition.leader};
       } else {
         ++clean_elections_;
-        if (!begins_with(ghost.logs[partition.leader], ghost.committed)) wrong_ = "a clean leader lacks what was committed";
+        if (!begins_with(ghost.logs[partition.leader], ghost.committed))
+          wrong_ = "a clean leader lacks what was committed";
       }
     }
   }
@@ -265,7 +280,9 @@ class Model {
 
 constexpr int steps = 120;
 
-TEST_CASE("controller: nothing committed is lost by a clean election, whatever happens in whatever order") {
+TEST_CASE(
+    "controller: nothing committed is lost by a clean election, whatever happens in whatever "
+    "order") {
   int clean = 0;
   int unclean = 0;
   int commits = 0;

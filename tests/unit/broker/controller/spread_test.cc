@@ -13,14 +13,16 @@ using Tallies = std::map<BrokerId, std::int64_t>;
 
 /// The greatest count less the least, among `brokers`.
 std::int64_t spread(Tallies counts, const std::set<BrokerId>& brokers) {
-  const auto [least, most] = std::ranges::minmax(brokers, {}, [&](BrokerId id) { return counts[id]; });
+  const auto [least, most] =
+      std::ranges::minmax(brokers, {}, [&](BrokerId id) { return counts[id]; });
   return counts[most] - counts[least];
 }
 
 Tallies count_replicas(const Assignment& partitions, bool only_leaders = false) {
   Tallies counts;
   for (const auto& [name, replicas] : partitions) {
-    for (const BrokerId id : replicas) counts[id] += !only_leaders || id == replicas.front() ? 1 : 0;
+    for (const BrokerId id : replicas)
+      counts[id] += !only_leaders || id == replicas.front() ? 1 : 0;
   }
   return counts;
 }
@@ -40,7 +42,8 @@ ClusterLayout sample_layout(RandomStream& random, std::uint64_t racks) {
     layout.racks[id] = std::to_string(random.below(racks));
   }
   Ids old(layout.serving.begin(),
-          std::next(layout.serving.begin(), 3 + static_cast<int>(random.below(layout.serving.size() - 2))));
+          std::next(layout.serving.begin(),
+                    3 + static_cast<int>(random.below(layout.serving.size() - 2))));
   for (const char* topic : {"a", "b", "c"}) {
     const auto replication = static_cast<std::ptrdiff_t>(1 + random.below(3));
     for (auto index = static_cast<std::int32_t>(random.below(30)); index >= 0; --index) {
@@ -66,8 +69,11 @@ std::int64_t apply_plan(ClusterLayout& layout, const Assignment& plan) {
 
 }  // namespace
 
-TEST_CASE("placement: the leaderships and the replicas of a dead broker spread evenly over the brokers that racks allow") {
-  const std::vector<std::pair<int, int>> shapes{{3, 1}, {4, 1}, {5, 1}, {7, 1}, {12, 1}, {6, 2}, {6, 3}, {9, 3}, {8, 4}};
+TEST_CASE(
+    "placement: the leaderships and the replicas of a dead broker spread evenly over the brokers "
+    "that racks allow") {
+  const std::vector<std::pair<int, int>> shapes{{3, 1}, {4, 1}, {5, 1}, {7, 1}, {12, 1},
+                                                {6, 2}, {6, 3}, {9, 3}, {8, 4}};
   RandomStream random(1);
   for (const auto& [brokers, racks] : shapes) {
     Cluster cluster;
@@ -79,8 +85,10 @@ TEST_CASE("placement: the leaderships and the replicas of a dead broker spread e
     for (int round = 0; round < 10; ++round) {
       const auto partitions = static_cast<std::int32_t>(1 + random.below(300));
       const auto replication = static_cast<std::int32_t>(2 + random.below(2));
-      INFO(brokers << " brokers, " << racks << " racks, " << partitions << " partitions of " << replication);
-      const std::vector<Ids> placed = place_replicas(cluster.image(), partitions, replication, random).value();
+      INFO(brokers << " brokers, " << racks << " racks, " << partitions << " partitions of "
+                   << replication);
+      const std::vector<Ids> placed =
+          place_replicas(cluster.image(), partitions, replication, random).value();
       Tallies leaders;
       Tallies load;
       std::map<BrokerId, Tallies> successors;
@@ -101,8 +109,9 @@ TEST_CASE("placement: the leaderships and the replicas of a dead broker spread e
       CHECK(spread(load, all) <= 4);
       for (const BrokerId dead : all) {
         std::set<BrokerId> others = all;
-        std::erase_if(others,
-                      [&, count = racks](BrokerId id) { return id == dead || (count > 1 && id % count == dead % count); });
+        std::erase_if(others, [&, count = racks](BrokerId id) {
+          return id == dead || (count > 1 && id % count == dead % count);
+        });
         CHECK(spread(successors[dead], others) <= 1);
         CHECK(spread(shared[dead], others) <= 4);
       }
@@ -110,7 +119,9 @@ TEST_CASE("placement: the leaderships and the replicas of a dead broker spread e
   }
 }
 
-TEST_CASE("plans: without racks, a balance evens out replicas and leaders, and copies no more than it must") {
+TEST_CASE(
+    "plans: without racks, a balance evens out replicas and leaders, and copies no more than it "
+    "must") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
@@ -120,7 +131,8 @@ TEST_CASE("plans: without racks, a balance evens out replicas and leaders, and c
     Tallies now = count_replicas(layout.partitions);
     CHECK(spread(now, layout.serving) <= 1);
     std::int64_t gained = 0;
-    for (const BrokerId id : layout.serving) gained += std::max<std::int64_t>(now[id] - before[id], 0);
+    for (const BrokerId id : layout.serving)
+      gained += std::max<std::int64_t>(now[id] - before[id], 0);
     CHECK(copies == gained);
     Tallies leaders = count_replicas(layout.partitions, true);
     for (const auto& [name, replicas] : layout.partitions) {
@@ -130,7 +142,9 @@ TEST_CASE("plans: without racks, a balance evens out replicas and leaders, and c
   }
 }
 
-TEST_CASE("plans: a balance puts each partition on as many racks as it can have, and evens out the brokers of each rack") {
+TEST_CASE(
+    "plans: a balance puts each partition on as many racks as it can have, and evens out the "
+    "brokers of each rack") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
@@ -140,12 +154,15 @@ TEST_CASE("plans: a balance puts each partition on as many racks as it can have,
     for (const auto& [id, rack] : layout.racks) racks[rack].insert(id);
     for (const auto& [name, replicas] : layout.partitions)
       REQUIRE(racks_under(layout, replicas) == std::min(racks.size(), replicas.size()));
-    for (const auto& [rack, brokers] : racks) CHECK(spread(count_replicas(layout.partitions), brokers) <= 1);
+    for (const auto& [rack, brokers] : racks)
+      CHECK(spread(count_replicas(layout.partitions), brokers) <= 1);
     CHECK(plan_balance(layout).empty());
   }
 }
 
-TEST_CASE("plans: a drain copies only the replicas of that broker, and keeps the racks of each partition") {
+TEST_CASE(
+    "plans: a drain copies only the replicas of that broker, and keeps the racks of each "
+    "partition") {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     INFO("seed " << seed);
     RandomStream random(seed);
@@ -154,10 +171,12 @@ TEST_CASE("plans: a drain copies only the replicas of that broker, and keeps the
     const Assignment plan = plan_drain(before, {0}, false).value();
     CHECK(apply_plan(layout, plan) == count_replicas(before.partitions)[0]);
     CHECK(count_replicas(layout.partitions)[0] == 0);
-    const std::size_t racks_left = racks_under(layout, Ids(std::next(layout.serving.begin()), layout.serving.end()));
+    const std::size_t racks_left =
+        racks_under(layout, Ids(std::next(layout.serving.begin()), layout.serving.end()));
     for (const auto& [name, replicas] : plan) {
       REQUIRE(metadata::contains(before.partitions.at(name), 0));
-      REQUIRE(racks_under(layout, replicas) >= std::min(racks_under(layout, before.partitions.at(name)), racks_left));
+      REQUIRE(racks_under(layout, replicas) >=
+              std::min(racks_under(layout, before.partitions.at(name)), racks_left));
     }
   }
 }
@@ -171,20 +190,25 @@ TEST_CASE("plans: a drain of an even cluster leaves it even") {
   }
   RandomStream random(3);
   const std::vector<Ids> placed = place_replicas(cluster.image(), 120, 3, random).value();
-  for (std::size_t i = 0; i < placed.size(); ++i) layout.partitions[{"t", static_cast<std::int32_t>(i)}] = placed[i];
+  for (std::size_t i = 0; i < placed.size(); ++i)
+    layout.partitions[{"t", static_cast<std::int32_t>(i)}] = placed[i];
   apply_plan(layout, plan_drain(layout, {0}, false).value());
   CHECK(spread(count_replicas(layout.partitions), {1, 2, 3, 4, 5}) <= 2);
   CHECK(spread(count_replicas(layout.partitions, true), {1, 2, 3, 4, 5}) <= 1);
 }
 
-TEST_CASE("plans: without a broker to take a replica, a drain fails, or shrinks the partition if it may; never to nothing") {
+TEST_CASE(
+    "plans: without a broker to take a replica, a drain fails, or shrinks the partition if it may; "
+    "never to nothing") {
   const ClusterLayout layout{.partitions = {{{"t", 0}, {3, 1, 2}}}, .racks = {}, .serving = {1, 2}};
   CHECK_FALSE(plan_drain(layout, {3}, false).has_value());
   CHECK(plan_drain(layout, {3}, true)->at({"t", 0}) == Ids{1, 2});
   CHECK_FALSE(plan_drain(layout, {1, 2, 3}, true).has_value());
 }
 
-TEST_CASE("controller: a topic without a replication factor gets a replica for each broker, three at most") {
+TEST_CASE(
+    "controller: a topic without a replication factor gets a replica for each broker, three at "
+    "most") {
   const auto replication_in = [](Cluster& cluster) {
     NewTopic topic;
     topic.name = "t";

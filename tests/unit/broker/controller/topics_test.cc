@@ -26,11 +26,16 @@ TEST_CASE("controller: what is wrong with a new topic is said") {
   CHECK(code_of([](NewTopic& t) { t.name = "orders.eu"; }) == ErrorCode::topic_already_exists);
   CHECK(code_of([](NewTopic& t) { t.partitions = 0; }) == ErrorCode::invalid_partitions);
   CHECK(code_of([](NewTopic& t) { t.replication = 3; }) == ErrorCode::invalid_replication_factor);
-  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 1}}; }) == ErrorCode::invalid_replica_assignment);
-  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 9}}; }) == ErrorCode::invalid_replica_assignment);
-  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 2}, {1}}; }) == ErrorCode::invalid_replica_assignment);
-  CHECK(code_of([](NewTopic& t) { t.assignment = {{1}}, t.partitions = 1; }) == ErrorCode::invalid_request);
-  CHECK(code_of([](NewTopic& t) { t.config = {{"no.such.key", "1"}}; }) == ErrorCode::invalid_config);
+  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 1}}; }) ==
+        ErrorCode::invalid_replica_assignment);
+  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 9}}; }) ==
+        ErrorCode::invalid_replica_assignment);
+  CHECK(code_of([](NewTopic& t) { t.assignment = {{1, 2}, {1}}; }) ==
+        ErrorCode::invalid_replica_assignment);
+  CHECK(code_of([](NewTopic& t) { t.assignment = {{1}}, t.partitions = 1; }) ==
+        ErrorCode::invalid_request);
+  CHECK(code_of([](NewTopic& t) { t.config = {{"no.such.key", "1"}}; }) ==
+        ErrorCode::invalid_config);
   CHECK(cluster.controller.take_records().empty());  // nothing of it was decided
 }
 
@@ -38,13 +43,16 @@ TEST_CASE("controller: a topic grows, and goes with its name") {
   Cluster cluster;
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
-  CHECK(cluster.controller.create_partitions("orders", 1, {}, false).error().code == ErrorCode::invalid_partitions);
-  CHECK(cluster.controller.create_partitions("none", 2, {}, false).error().code == ErrorCode::unknown_topic_or_partition);
+  CHECK(cluster.controller.create_partitions("orders", 1, {}, false).error().code ==
+        ErrorCode::invalid_partitions);
+  CHECK(cluster.controller.create_partitions("none", 2, {}, false).error().code ==
+        ErrorCode::unknown_topic_or_partition);
   REQUIRE(cluster.controller.create_partitions("orders", 4, {}, false).has_value());
   cluster.commit();
   CHECK(cluster.image().topic("orders")->partitions.size() == 4);
   REQUIRE(cluster.controller.delete_topic(orders.topic_id).has_value());
-  CHECK(cluster.controller.delete_topic(orders.topic_id).error().code == ErrorCode::unknown_topic_id);
+  CHECK(cluster.controller.delete_topic(orders.topic_id).error().code ==
+        ErrorCode::unknown_topic_id);
   cluster.commit();
   const TopicIdPartition again = cluster.topic("orders", {1});
   CHECK(again.topic_id != orders.topic_id);
@@ -58,16 +66,20 @@ TEST_CASE("controller: brokers that are not there are in no new ISR, and alone m
   NewTopic topic;
   topic.name = "payments";
   topic.assignment = {{1}};
-  CHECK(cluster.controller.create_topic(topic, false).error().code == ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.create_topic(topic, false).error().code ==
+        ErrorCode::invalid_replica_assignment);
 }
 
-TEST_CASE("controller: fenced brokers get replicas where the active ones are too few, in the racks that have none") {
+TEST_CASE(
+    "controller: fenced brokers get replicas where the active ones are too few, in the racks that "
+    "have none") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id, id == 4 ? "b" : "a");
   for (const BrokerId id : {3, 4}) cluster.fall_silent(id);
   const auto create = [&](const std::string& name, std::int32_t replication) {
     return cluster.controller.create_topic(
-        {.name = name, .partitions = 4, .replication = replication, .assignment = {}, .config = {}}, false);
+        {.name = name, .partitions = 4, .replication = replication, .assignment = {}, .config = {}},
+        false);
   };
   for (const auto& partition : cluster.image().topic(create("two", 2).value().id)->partitions)
     CHECK(partition.isr == partition.replicas);
@@ -80,11 +92,14 @@ TEST_CASE("controller: fenced brokers get replicas where the active ones are too
   CHECK(create("one", 1).error().code == ErrorCode::invalid_replication_factor);
 }
 
-TEST_CASE("controller: one request creates as many partitions as one entry of the log is to hold, and no more") {
+TEST_CASE(
+    "controller: one request creates as many partitions as one entry of the log is to hold, and no "
+    "more") {
   constexpr std::int32_t most = 10'000;
   Cluster cluster;
   cluster.join(1);
-  const auto create = [&](const std::string& name, std::int32_t partitions, bool validate_only = false) {
+  const auto create = [&](const std::string& name, std::int32_t partitions,
+                          bool validate_only = false) {
     NewTopic topic;
     topic.name = name;
     topic.partitions = partitions;
@@ -93,7 +108,8 @@ TEST_CASE("controller: one request creates as many partitions as one entry of th
     return created ? ErrorCode::none : created.error().code;
   };
   CHECK(create("a", most - 10, true) == ErrorCode::none);
-  CHECK(create("b", 100, true) == ErrorCode::policy_violation);  // Validating this many partitions is as much work as creating them.
+  // Validating this many partitions is as much work as creating them.
+  CHECK(create("b", 100, true) == ErrorCode::policy_violation);
   cluster.commit();
   CHECK(create("a", most + 1) == ErrorCode::policy_violation);
   CHECK(create("a", most - 10) == ErrorCode::none);
@@ -101,11 +117,14 @@ TEST_CASE("controller: one request creates as many partitions as one entry of th
   cluster.commit();
   CHECK(create("b", 100) == ErrorCode::none);
   cluster.commit();
-  CHECK(cluster.controller.create_partitions("b", most + 101, {}, false).error().code == ErrorCode::policy_violation);
+  CHECK(cluster.controller.create_partitions("b", most + 101, {}, false).error().code ==
+        ErrorCode::policy_violation);
   CHECK(cluster.controller.create_partitions("b", most + 100, {}, false).has_value());
 }
 
-TEST_CASE("controller: new partitions have as many replicas as the others, also while one of those moves") {
+TEST_CASE(
+    "controller: new partitions have as many replicas as the others, also while one of those "
+    "moves") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
@@ -115,7 +134,8 @@ TEST_CASE("controller: new partitions have as many replicas as the others, also 
   cluster.commit();
   CHECK(cluster.at({orders.topic_id, 1}).replicas.size() == 2);
   const auto code_of = [&](Ids replicas) {
-    const Outcome<> grown = cluster.controller.create_partitions("orders", 3, {std::move(replicas)}, true);
+    const Outcome<> grown =
+        cluster.controller.create_partitions("orders", 3, {std::move(replicas)}, true);
     return grown ? ErrorCode::none : grown.error().code;
   };
   CHECK(code_of({1}) == ErrorCode::invalid_replica_assignment);
@@ -172,7 +192,8 @@ TEST_CASE("controller: with fewer racks than replicas no broker holds a partitio
   RandomStream random(7);
   const auto placed = place_replicas(cluster.image(), 40, 4, random);
   REQUIRE(placed.has_value());
-  for (const Ids& partition : *placed) CHECK(std::set<BrokerId>(partition.begin(), partition.end()).size() == 4);
+  for (const Ids& partition : *placed)
+    CHECK(std::set<BrokerId>(partition.begin(), partition.end()).size() == 4);
 }
 
 TEST_CASE("controller: a partition moves when the new replicas are in sync, and not before") {
@@ -199,7 +220,8 @@ TEST_CASE("controller: a partition moves when the new replicas are in sync, and 
 TEST_CASE("controller: a move is not done while too few would be in sync without those that go") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
-  const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
+  const TopicIdPartition orders =
+      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   REQUIRE(cluster.controller.reassign(orders, Ids{2, 3, 4}).has_value());
   cluster.commit();
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 4})).has_value());
@@ -210,15 +232,20 @@ TEST_CASE("controller: a move is not done while too few would be in sync without
   CHECK(cluster.at(orders).isr == Ids{4, 2});
 }
 
-TEST_CASE("controller: a move that waits for others in sync is done when a lower minimum needs them no more") {
+TEST_CASE(
+    "controller: a move that waits for others in sync is done when a lower minimum needs them no "
+    "more") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
-  const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
+  const TopicIdPartition orders =
+      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   cluster.fall_silent(2);
   REQUIRE(cluster.controller.reassign(orders, Ids{1, 2}).has_value());
   cluster.commit();
   REQUIRE(cluster.at(orders).removing == Ids{3});
-  REQUIRE(cluster.controller.alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", "1"}}, false).has_value());
+  REQUIRE(cluster.controller
+              .alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", "1"}}, false)
+              .has_value());
   cluster.commit();
   CHECK(cluster.at(orders).removing.empty());
   CHECK(cluster.at(orders).replicas == Ids{1, 2});
@@ -240,8 +267,10 @@ TEST_CASE("controller: a move is taken back, and replaced by another") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2});
-  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code == ErrorCode::no_reassignment_in_progress);
-  CHECK(cluster.controller.reassign(orders, Ids{9}).error().code == ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code ==
+        ErrorCode::no_reassignment_in_progress);
+  CHECK(cluster.controller.reassign(orders, Ids{9}).error().code ==
+        ErrorCode::invalid_replica_assignment);
   REQUIRE(cluster.controller.reassign(orders, Ids{3, 2}).has_value());
   REQUIRE(cluster.controller.reassign(orders, Ids{4, 2}).has_value());
   cluster.commit();
@@ -258,7 +287,8 @@ TEST_CASE("controller: a move is taken back, and replaced by another") {
   CHECK(cluster.at(orders).leader == 1);
 }
 
-TEST_CASE("controller: a move is taken back though one of the replicas of before is gone for good") {
+TEST_CASE(
+    "controller: a move is taken back though one of the replicas of before is gone for good") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1, 2, 3});
@@ -273,7 +303,9 @@ TEST_CASE("controller: a move is taken back though one of the replicas of before
   CHECK(cluster.at(orders).isr == Ids{1, 2});
 }
 
-TEST_CASE("controller: a move does not leave behind the only ones that have everything, in sync or eligible") {
+TEST_CASE(
+    "controller: a move does not leave behind the only ones that have everything, in sync or "
+    "eligible") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1});
@@ -283,17 +315,22 @@ TEST_CASE("controller: a move does not leave behind the only ones that have ever
   cluster.fall_silent(1);
   REQUIRE(cluster.at(orders).leader == 2);  // and what it accepts alone is acknowledged
   REQUIRE(cluster.at(orders).isr == Ids{2});
-  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code == ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code ==
+        ErrorCode::invalid_replica_assignment);
   cluster.fall_silent(2);
   REQUIRE(cluster.at(orders).isr.empty());
   REQUIRE(cluster.at(orders).elr == Ids{2});
-  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code == ErrorCode::invalid_replica_assignment);
-  CHECK(cluster.controller.reassign(orders, Ids{1, 3}).error().code == ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code ==
+        ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.reassign(orders, Ids{1, 3}).error().code ==
+        ErrorCode::invalid_replica_assignment);
   cluster.commit();
   CHECK(cluster.at(orders).elr == Ids{2});
 }
 
-TEST_CASE("controller: a move is not taken back from the last log that may have everything, damaged or not") {
+TEST_CASE(
+    "controller: a move is not taken back from the last log that may have everything, damaged or "
+    "not") {
   Cluster cluster;
   for (const BrokerId id : {1, 4, 5}) cluster.join(id);
   const TopicIdPartition orders = cluster.topic("orders", {1});
@@ -306,24 +343,30 @@ TEST_CASE("controller: a move is not taken back from the last log that may have 
   cluster.come_back(4, [&](Registration& request) { request.damaged = {orders}; });
   REQUIRE(cluster.at(orders).elr.empty());
   REQUIRE(cluster.at(orders).last_known_elr == Ids{4});
-  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code == ErrorCode::invalid_replica_assignment);
+  CHECK(cluster.controller.reassign(orders, std::nullopt).error().code ==
+        ErrorCode::invalid_replica_assignment);
   CHECK(cluster.controller.reassign(orders, Ids{4}).has_value());
 }
 
-TEST_CASE("controller: the minimum in the files is that of a new cluster, and later a setting like others, but for its default") {
+TEST_CASE(
+    "controller: the minimum in the files is that of a new cluster, and later a setting like "
+    "others, but for its default") {
   ControllerConfig config = test_config();
   config.default_min_insync_replicas = 2;
   Cluster cluster(config);
   cluster.join(1);
   const TopicIdPartition orders = cluster.topic("orders", {1});
   config.default_min_insync_replicas = 1;
-  Controller other(config, RandomStream(7));  // of a process that was started again with another file
+  // of a process that was started again with another file
+  Controller other(config, RandomStream(7));
   other.lead(cluster.now, cluster.replayed);
   CHECK(other.min_insync_replicas(orders.topic_id) == 2);
   CHECK(other.take_records().empty());
-  CHECK(other.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", std::nullopt}}, false).error().code ==
-        ErrorCode::invalid_config);
-  CHECK(other.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", "3"}}, false).has_value());
+  CHECK(other.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", std::nullopt}}, false)
+            .error()
+            .code == ErrorCode::invalid_config);
+  CHECK(other.alter_config(ConfigScope::broker, "", {{"min.insync.replicas", "3"}}, false)
+            .has_value());
   CHECK(other.min_insync_replicas(orders.topic_id) == 3);
 
   // Metadata of a version that had no such record.
@@ -333,11 +376,15 @@ TEST_CASE("controller: the minimum in the files is that of a new cluster, and la
   CHECK(other.image().config(ConfigScope::broker, "").at("min.insync.replicas") == "1");
 }
 
-TEST_CASE("controller: a setting that decides which replicas are eligible is not set for a single broker") {
+TEST_CASE(
+    "controller: a setting that decides which replicas are eligible is not set for a single "
+    "broker") {
   Cluster cluster;
   cluster.join(1);
-  const auto set = [&](const std::string& broker, const std::string& key, const std::string& value) {
-    const Outcome<> altered = cluster.controller.alter_config(ConfigScope::broker, broker, {{key, value}}, false);
+  const auto set = [&](const std::string& broker, const std::string& key,
+                       const std::string& value) {
+    const Outcome<> altered =
+        cluster.controller.alter_config(ConfigScope::broker, broker, {{key, value}}, false);
     cluster.commit();
     return altered ? ErrorCode::none : altered.error().code;
   };
@@ -351,7 +398,8 @@ TEST_CASE("controller: configurations are changed key by key, and only legal one
   Cluster cluster;
   cluster.join(1);
   cluster.topic("orders", {1}, {{"retention.ms", "5"}});
-  const auto alter = [&](ConfigScope scope, const std::string& name, std::vector<ConfigEdit> edits, bool validate = false) {
+  const auto alter = [&](ConfigScope scope, const std::string& name, std::vector<ConfigEdit> edits,
+                         bool validate = false) {
     const Outcome<> altered = cluster.controller.alter_config(scope, name, edits, validate);
     cluster.commit();
     return altered ? ErrorCode::none : altered.error().code;
@@ -361,9 +409,12 @@ TEST_CASE("controller: configurations are changed key by key, and only legal one
   CHECK(alter(ConfigScope::topic, "orders", {{"no.such.key", "1"}}) == ErrorCode::invalid_config);
   CHECK(alter(ConfigScope::topic, "orders", {{"segment.ms", "9"}}, true) == ErrorCode::none);
   CHECK_FALSE(cluster.image().config(ConfigScope::topic, "orders").contains("segment.ms"));
-  CHECK(alter(ConfigScope::topic, "orders", {{"segment.ms", "9"}, {"retention.ms", std::nullopt}}) == ErrorCode::none);
-  CHECK(cluster.image().config(ConfigScope::topic, "orders") == metadata::ConfigValues{{"segment.ms", "9"}});
-  CHECK(alter(ConfigScope::topic, "orders", {{"no.such.key", std::nullopt}}) == ErrorCode::invalid_config);
+  CHECK(alter(ConfigScope::topic, "orders",
+              {{"segment.ms", "9"}, {"retention.ms", std::nullopt}}) == ErrorCode::none);
+  CHECK(cluster.image().config(ConfigScope::topic, "orders") ==
+        metadata::ConfigValues{{"segment.ms", "9"}});
+  CHECK(alter(ConfigScope::topic, "orders", {{"no.such.key", std::nullopt}}) ==
+        ErrorCode::invalid_config);
   CHECK(alter(ConfigScope::broker, "1", {{"x", "1"}}) == ErrorCode::none);
   CHECK(alter(ConfigScope::broker, "", {{"x", "1"}}) == ErrorCode::none);
 }

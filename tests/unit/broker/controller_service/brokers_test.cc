@@ -9,7 +9,9 @@ namespace {
 
 using Ids = std::vector<BrokerId>;
 
-TEST_CASE("control: a silent broker is fenced and loses its leaderships, also if the controller that heard it last is gone") {
+TEST_CASE(
+    "control: a silent broker is fenced and loses its leaderships, also if the controller that "
+    "heard it last is gone") {
   Cluster cluster({.controllers = 3, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& other = cluster.process(12);
@@ -31,7 +33,9 @@ TEST_CASE("control: a silent broker is fenced and loses its leaderships, also if
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE("control: a sole controller that was paused for longer than a session fences no broker that runs") {
+TEST_CASE(
+    "control: a sole controller that was paused for longer than a session fences no broker that "
+    "runs") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   cluster.topic(cluster.process(12), "a", {11, 12});
@@ -46,7 +50,8 @@ TEST_CASE("control: a sole controller that was paused for longer than a session 
   }
 }
 
-TEST_CASE("control: a broker goes down in order when all brokers know that it leads nothing any more") {
+TEST_CASE(
+    "control: a broker goes down in order when all brokers know that it leads nothing any more") {
   Cluster cluster({.controllers = 1, .brokers = 2, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& going = cluster.process(11);
@@ -84,24 +89,30 @@ TEST_CASE("control: a broker that starts again is let in at once, with a new epo
   cluster.world().kill(cluster.process(11).sim);
   cluster.world().restart(cluster.process(11).sim, 10ms);
   cluster.world().run_for(20ms);
-  REQUIRE(cluster.run_until([&] { return cluster.image().active(11) && cluster.process(11).broker_epoch > before; }, 2s));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.image().active(11) && cluster.process(11).broker_epoch > before; }, 2s));
   CHECK(cluster.partition("a").leader == 12);
 }
 
-TEST_CASE("control: when every log may lack something, the longest of all is found by heartbeats and elected") {
+TEST_CASE(
+    "control: when every log may lack something, the longest of all is found by heartbeats and "
+    "elected") {
   controller::ControllerConfig config = controller_config();
   config.default_min_insync_replicas = 2;  // the one that is fenced first may have everything, too
   Cluster cluster({.controllers = 1, .brokers = 3, .controller = config});
   cluster.settle();
   const Uuid id = cluster.topic(cluster.process(13), "a", {11, 12});
   for (const BrokerId broker : {11, 12}) cluster.world().kill(cluster.process(broker).sim);
-  REQUIRE(cluster.run_until([&] { return cluster.partition("a").leader == metadata::no_broker; }, 10s));
+  REQUIRE(
+      cluster.run_until([&] { return cluster.partition("a").leader == metadata::no_broker; }, 10s));
   for (const BrokerId broker : {11, 12}) {
     cluster.process(broker).damaged = {{id, 0}};
     cluster.world().restart(cluster.process(broker).sim, 0ns);
   }
-  REQUIRE(cluster.run_until([&] { return cluster.partition("a").leader != metadata::no_broker; }, 20s));
-  CHECK(cluster.partition("a").leader == 12);  // the fixture's logs end at the number of their broker
+  REQUIRE(
+      cluster.run_until([&] { return cluster.partition("a").leader != metadata::no_broker; }, 20s));
+  // the fixture's logs end at the number of their broker
+  CHECK(cluster.partition("a").leader == 12);
   CHECK(cluster.partition("a").recovering);
 }
 

@@ -13,7 +13,8 @@ bool all_agree(Cluster& cluster) {
     if (process.log == nullptr) return false;
     const metadata::ClusterImage& image = process.log->image();
     const bool all_there = std::ranges::all_of(
-        cluster.processes(), [&](const Cluster::Process& other) { return !other.serves || image.active(other.id()); });
+        cluster.processes(),
+        [&](const Cluster::Process& other) { return !other.serves || image.active(other.id()); });
     return all_there && image.applied() == cluster.oracle().newest();
   });
 }
@@ -25,7 +26,8 @@ void check_end(Cluster& cluster) {
   }
   cluster.world().heal_all();
   cluster.world().run_for(10s);
-  if (!cluster.run_until([&] { return all_agree(cluster); }, 60s)) FAIL("the processes do not come to agree");
+  if (!cluster.run_until([&] { return all_agree(cluster); }, 60s))
+    FAIL("the processes do not come to agree");
   const metadata::ClusterImage& image = cluster.image();
   for (const auto& [name, id] : cluster.oracle().topics()) {
     REQUIRE(image.topic(name) != nullptr);
@@ -38,17 +40,24 @@ void check_end(Cluster& cluster) {
   }
 }
 
-TEST_CASE("control: topics are created once, ids given away once and epochs only grow while controllers crash") {
+TEST_CASE(
+    "control: topics are created once, ids given away once and epochs only grow while controllers "
+    "crash") {
   for (const std::uint64_t seed : {1u, 2u, 3u, 4u}) {
     CAPTURE(seed);
-    Cluster cluster({.controllers = 3, .brokers = 3, .controller = controller_config(), .snapshot_after_bytes = 4000}, seed);
+    Cluster cluster({.controllers = 3,
+                     .brokers = 3,
+                     .controller = controller_config(),
+                     .snapshot_after_bytes = 4000},
+                    seed);
     RandomStream random = cluster.world().random("nemesis").stream("control");
     cluster.settle();
     for (Cluster::Process& process : cluster.processes()) process.work = 60ms;
     for (int round = 0; round < 12; ++round) {
       cluster.world().run_for(random.between(100ms, 2500ms));
       Cluster::Process* victim = cluster.active();
-      if (victim == nullptr || random.below(4) == 0) victim = &cluster.processes().at(random.below(6));
+      if (victim == nullptr || random.below(4) == 0)
+        victim = &cluster.processes().at(random.below(6));
       if (random.below(2) == 0) {
         cluster.world().crash(victim->sim);
       } else {
@@ -80,7 +89,8 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
         const bool with_it = process.serves && random.below(2) == 0;
         (with_it ? side : others).push_back(process.sim);
       }
-      cluster.world().partition(side, others, random.below(3) == 0 ? sim::Direction::one_way : sim::Direction::both);
+      cluster.world().partition(
+          side, others, random.below(3) == 0 ? sim::Direction::one_way : sim::Direction::both);
       cluster.world().run_for(random.between(500ms, 4s));
       cluster.world().heal_all();
       cluster.world().run_for(random.between(100ms, 2s));
@@ -90,7 +100,9 @@ TEST_CASE("control: controllers that are cut off from each other give nothing aw
   }
 }
 
-TEST_CASE("control: what a cut-off controller has decided counts for nothing, and no client is told that it does") {
+TEST_CASE(
+    "control: what a cut-off controller has decided counts for nothing, and no client is told that "
+    "it does") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();
@@ -104,7 +116,8 @@ TEST_CASE("control: what a cut-off controller has decided counts for nothing, an
   request.timeout_ms = 20'000;
   std::optional<protocol::CreateTopicsResponse> response;
   old.env->tasks.spawn_root("test", [&] { response = old.service->handle(request); });
-  REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr && cluster.active() != &old; }, 10s));
+  REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr && cluster.active() != &old; },
+                            10s));
   Cluster::Process& broker = cluster.process(11);
   cluster.topic(broker, "kept", {11});
   CHECK_FALSE(response.has_value());

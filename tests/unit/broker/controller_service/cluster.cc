@@ -50,26 +50,34 @@ class Session {
   };
 
   using Requests =
-      List<protocol::BrokerRegistrationRequest, protocol::BrokerHeartbeatRequest, protocol::AlterPartitionRequest,
-           protocol::AllocateProducerIdsRequest, protocol::UnregisterBrokerRequest, protocol::CreateTopicsRequest,
-           protocol::DeleteTopicsRequest, protocol::CreatePartitionsRequest, protocol::AlterConfigsRequest,
-           protocol::IncrementalAlterConfigsRequest, protocol::ElectLeadersRequest, protocol::AlterPartitionReassignmentsRequest,
-           protocol::ListPartitionReassignmentsRequest, protocol::UpdateFeaturesRequest, protocol::DescribeQuorumRequest,
-           protocol::AddRaftVoterRequest, protocol::RemoveRaftVoterRequest, protocol::DescribeClusterRequest>;
+      List<protocol::BrokerRegistrationRequest, protocol::BrokerHeartbeatRequest,
+           protocol::AlterPartitionRequest, protocol::AllocateProducerIdsRequest,
+           protocol::UnregisterBrokerRequest, protocol::CreateTopicsRequest,
+           protocol::DeleteTopicsRequest, protocol::CreatePartitionsRequest,
+           protocol::AlterConfigsRequest, protocol::IncrementalAlterConfigsRequest,
+           protocol::ElectLeadersRequest, protocol::AlterPartitionReassignmentsRequest,
+           protocol::ListPartitionReassignmentsRequest, protocol::UpdateFeaturesRequest,
+           protocol::DescribeQuorumRequest, protocol::AddRaftVoterRequest,
+           protocol::RemoveRaftVoterRequest, protocol::DescribeClusterRequest>;
 
   template <class Request>
   bool respond(const protocol::RequestHeader& header, const Slice& body) {
     const Result<Request> request = protocol::decode<Request>(body, header.api_version);
     REQUIRE(request.has_value());
     const auto response = service_.handle(*request);
-    return write_all(stream_, protocol::response_frame(header.correlation_id, header.api_version, response), no_deadline)
+    return write_all(stream_,
+                     protocol::response_frame(header.correlation_id, header.api_version, response),
+                     no_deadline)
         .has_value();
   }
 
   bool respond_with_versions(const protocol::RequestHeader& header) {
     protocol::ApiVersionsResponse response;
-    for (const protocol::ApiInfo& api : protocol::apis) response.api_keys.push_back({api.key, api.min_version, api.max_version});
-    return write_all(stream_, protocol::response_frame(header.correlation_id, header.api_version, response), no_deadline)
+    for (const protocol::ApiInfo& api : protocol::apis)
+      response.api_keys.push_back({api.key, api.min_version, api.max_version});
+    return write_all(stream_,
+                     protocol::response_frame(header.correlation_id, header.api_version, response),
+                     no_deadline)
         .has_value();
   }
 
@@ -91,8 +99,10 @@ void Oracle::applied(const metadata::ClusterImage& image) {
 
 void Oracle::allocated(std::int64_t first, std::int32_t count) {
   const auto next = blocks_.lower_bound(first);
-  if (next != blocks_.end() && next->first < first + count) FAIL("producer id " << next->first << " was given away twice");
-  if (next != blocks_.begin() && std::prev(next)->second > first) FAIL("producer id " << first << " was given away twice");
+  if (next != blocks_.end() && next->first < first + count)
+    FAIL("producer id " << next->first << " was given away twice");
+  if (next != blocks_.begin() && std::prev(next)->second > first)
+    FAIL("producer id " << first << " was given away twice");
   blocks_.emplace(first, first + count);
 }
 
@@ -112,7 +122,8 @@ controller::ControllerConfig controller_config() {
   config.session_timeout = 3s;
   config.leader_balance = false;
   config.producer_id_block = 10;
-  config.check_config = [](metadata::ConfigScope, const metadata::ConfigValues& values) -> Outcome<> {
+  config.check_config = [](metadata::ConfigScope,
+                           const metadata::ConfigValues& values) -> Outcome<> {
     if (values.contains("no.such.key")) return ApiError(ErrorCode::invalid_config, "no such key");
     return {};
   };
@@ -123,7 +134,8 @@ controller::ControllerConfig controller_config() {
   return config;
 }
 
-Cluster::Cluster(ClusterOptions options, std::uint64_t seed) : options_(std::move(options)), world_({.seed = seed}) {
+Cluster::Cluster(ClusterOptions options, std::uint64_t seed)
+    : options_(std::move(options)), world_({.seed = seed}) {
   for (BrokerId id = 1; id <= options_.controllers; ++id) add(id, true, true, false);
   for (BrokerId id = 11; id <= 10 + options_.brokers; ++id) add(id, false, false, true);
 }
@@ -134,21 +146,23 @@ Cluster::Process& Cluster::add(BrokerId id, bool founder, bool controls, bool se
   process.founder = founder;
   process.controls = controls;
   process.serves = serves;
-  process.sim = world_.add_node(host(id), {host(id)}, [this, &process](Env& env) { live(process, env); });
+  process.sim =
+      world_.add_node(host(id), {host(id)}, [this, &process](Env& env) { live(process, env); });
   return process;
 }
 
 Cluster::Process& Cluster::add_controller(BrokerId id) { return add(id, false, true, false); }
 
 Cluster::Process& Cluster::process(BrokerId id) {
-  const auto found = std::ranges::find_if(processes_, [&](const Process& process) { return process.id() == id; });
+  const auto found =
+      std::ranges::find_if(processes_, [&](const Process& process) { return process.id() == id; });
   REQUIRE(found != processes_.end());
   return *found;
 }
 
 Cluster::Process* Cluster::active() {
-  const auto found =
-      std::ranges::find_if(processes_, [](const Process& p) { return p.service != nullptr && p.service->active(); });
+  const auto found = std::ranges::find_if(
+      processes_, [](const Process& p) { return p.service != nullptr && p.service->active(); });
   return found == processes_.end() ? nullptr : &*found;
 }
 
@@ -160,7 +174,8 @@ quorum::NodeConfig Cluster::config(const Process& process) const {
   config.raft.heartbeat_interval = 60ms;
   config.snapshot_after_bytes = options_.snapshot_after_bytes;
   config.raft.votes_only = !process.controls;
-  for (BrokerId id = 1; id <= options_.controllers; ++id) config.bootstrap.emplace(raft::NodeId(id), Endpoint{host(id), port});
+  for (BrokerId id = 1; id <= options_.controllers; ++id)
+    config.bootstrap.emplace(raft::NodeId(id), Endpoint{host(id), port});
   return config;
 }
 
@@ -170,7 +185,8 @@ Result<std::unique_ptr<quorum::Node>> Cluster::open(Process& process, Env& env, 
   if (node || !(node.error() == Errc::not_found)) return node;
   std::vector<raft::Voter> voters;
   for (const Process& founder : processes_) {
-    if (process.founder && founder.founder) voters.push_back({founder.key, to_string(Endpoint{host(founder.id()), port})});
+    if (process.founder && founder.founder)
+      voters.push_back({founder.key, to_string(Endpoint{host(founder.id()), port})});
   }
   TRY(quorum::Node::format(env, config, raft::VoterSet(voters)));
   return quorum::Node::open(env, config, log);
@@ -184,8 +200,10 @@ void Cluster::live(Process& process, Env& env) {
     return;
   }
   std::unique_ptr<ControllerService> service;
-  if (process.controls) service = std::make_unique<ControllerService>(env, **node, log, options_.controller);
-  ControllerChannel channel(env, **node, log, service.get(), {.request_timeout = 2s, .setup_timeout = 1s});
+  if (process.controls)
+    service = std::make_unique<ControllerService>(env, **node, log, options_.controller);
+  ControllerChannel channel(env, **node, log, service.get(),
+                            {.request_timeout = 2s, .setup_timeout = 1s});
   log.on_change([&] { oracle_.applied(log.image()); });
   struct Visible {
     Process& process;
@@ -256,7 +274,8 @@ bool Cluster::register_broker(Process& process, const Uuid& incarnation) {
 void Cluster::be_broker(Process& process) {
   Env& env = *process.env;
   RandomStream random = env.random.stream("incarnation");
-  const Uuid incarnation = Uuid::of(static_cast<std::uint64_t>(to_unix_ms(env.clock.wall_now())), random.next());
+  const Uuid incarnation =
+      Uuid::of(static_cast<std::uint64_t>(to_unix_ms(env.clock.wall_now())), random.next());
   for (;;) {
     if (!sleep_until(after(env.clock.now(), 200ms))) return;
     if (process.silent) continue;
@@ -272,7 +291,8 @@ void Cluster::be_broker(Process& process) {
     const auto response = process.channel->call(request, after(env.clock.now(), 1s));
     if (!response) continue;
     // Only another incarnation of this broker could make the epoch a stale one.
-    if (response->error_code == ErrorCode::stale_broker_epoch) FAIL("broker " << process.id() << " lost its epoch");
+    if (response->error_code == ErrorCode::stale_broker_epoch)
+      FAIL("broker " << process.id() << " lost its epoch");
     process.heartbeat = *response;
   }
 }
@@ -283,11 +303,14 @@ void Cluster::work(Process& process) {
   for (;;) {
     if (!sleep_until(after(env.clock.now(), process.work > 0ns ? process.work : 100ms))) return;
     if (process.work == 0ns || process.broker_epoch < 0) continue;
-    const auto block = process.channel->call(protocol::AllocateProducerIdsRequest{process.id(), process.broker_epoch},
-                                             after(env.clock.now(), 2s));
-    if (block && block->error_code == ErrorCode::none) oracle_.allocated(block->producer_id_start, block->producer_id_len);
+    const auto block = process.channel->call(
+        protocol::AllocateProducerIdsRequest{process.id(), process.broker_epoch},
+        after(env.clock.now(), 2s));
+    if (block && block->error_code == ErrorCode::none)
+      oracle_.allocated(block->producer_id_start, block->producer_id_len);
     protocol::CreateTopicsRequest request;
-    const std::int64_t second = std::chrono::floor<std::chrono::seconds>(env.clock.now().time_since_epoch()).count();
+    const std::int64_t second =
+        std::chrono::floor<std::chrono::seconds>(env.clock.now().time_since_epoch()).count();
     request.topics.push_back({"t" + std::to_string(second), 2, 2, {}, {}});
     request.timeout_ms = 1000;
     const auto response = process.channel->call(request, after(env.clock.now(), 2s));
@@ -311,8 +334,9 @@ void Cluster::settle() {
     const Process* controller = active();
     if (controller == nullptr) return false;
     const metadata::ClusterImage& image = controller->log->image();
-    return std::ranges::all_of(
-        processes_, [&](const Process& p) { return !p.serves || p.silent || !world_.is_running(p.sim) || image.active(p.id()); });
+    return std::ranges::all_of(processes_, [&](const Process& p) {
+      return !p.serves || p.silent || !world_.is_running(p.sim) || image.active(p.id());
+    });
   };
   if (!run_until(settled, 60s)) FAIL("the cluster does not settle");
 }
@@ -327,7 +351,8 @@ void Cluster::on(Process& process, const std::function<void(Process&)>& body) {
   if (!run_until([&] { return finished; }, 60s)) FAIL("it does not come to an end");
 }
 
-Uuid Cluster::topic(Process& asker, const std::string& name, const std::vector<BrokerId>& replicas) {
+Uuid Cluster::topic(Process& asker, const std::string& name,
+                    const std::vector<BrokerId>& replicas) {
   protocol::CreateTopicsRequest request;
   request.topics.push_back({name, -1, -1, {{0, replicas}}, {}});
   const protocol::CreateTopicsResponse response = ask(asker, request);

@@ -37,8 +37,9 @@ class Oracle {
   std::int64_t newest() const { return images_.empty() ? 0 : images_.rbegin()->first; }
 
  private:
-  std::map<std::int64_t, Slice> images_;         // by the number of records
-  std::map<std::int64_t, std::int64_t> blocks_;  // Maps each block's first id to the id after its last id.
+  std::map<std::int64_t, Slice> images_;  // by the number of records
+  /// Maps each block's first id to the id after its last id.
+  std::map<std::int64_t, std::int64_t> blocks_;
   std::map<std::string, Uuid> topics_;
   std::map<BrokerId, std::int64_t> broker_epochs_;
 };
@@ -61,12 +62,13 @@ class Cluster {
     raft::ReplicaKey key;
     bool founder = false;  // one of the first voters
     bool controls = false;
-    bool serves = false;                                                     // as a broker
-    bool silent = false;                                                     // sends no heartbeats
-    bool shut_down = false;                                                  // wants to go
-    std::vector<protocol::BrokerRegistrationRequest::DamagedLog> damaged{};  // says its next registration
-    std::vector<Uuid> offline{};                                             // directories
-    Duration work{};                                                         // between requests of its own; zero: none
+    bool serves = false;     // as a broker
+    bool silent = false;     // sends no heartbeats
+    bool shut_down = false;  // wants to go
+    // says its next registration
+    std::vector<protocol::BrokerRegistrationRequest::DamagedLog> damaged{};
+    std::vector<Uuid> offline{};  // directories
+    Duration work{};              // between requests of its own; zero: none
     // These members are set while the process runs.
     Env* env = nullptr;
     quorum::Node* node = nullptr;
@@ -104,7 +106,9 @@ class Cluster {
   template <class Request>
   client::ResponseTo<Request> ask(Process& asker, const Request& request) {
     Result<client::ResponseTo<Request>> response = Error(Errc::internal);
-    on(asker, [&](Process& self) { response = self.channel->call(request, after(self.env->clock.now(), 20s)); });
+    on(asker, [&](Process& self) {
+      response = self.channel->call(request, after(self.env->clock.now(), 20s));
+    });
     if (!response) FAIL(to_string(response.error()));
     return *std::move(response);
   }

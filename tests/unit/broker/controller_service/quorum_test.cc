@@ -8,14 +8,19 @@
 namespace faultline::control::testing {
 namespace {
 
-TEST_CASE("control: a controller that is not the active one says so, to every request and for every part of it") {
+TEST_CASE(
+    "control: a controller that is not the active one says so, to every request and for every part "
+    "of it") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
-  const auto follower =
-      std::ranges::find_if(cluster.processes(), [&](const Cluster::Process& p) { return p.controls && &p != cluster.active(); });
+  const auto follower = std::ranges::find_if(cluster.processes(), [&](const Cluster::Process& p) {
+    return p.controls && &p != cluster.active();
+  });
   cluster.on(*follower, [](Cluster::Process& self) {
     ControllerService& service = *self.service;
-    const auto refused = [&](const auto& request) { return is_not_controller(service.handle(request)); };
+    const auto refused = [&](const auto& request) {
+      return is_not_controller(service.handle(request));
+    };
     CHECK_FALSE(service.active());
     CHECK(refused(protocol::BrokerRegistrationRequest{}));
     CHECK(refused(protocol::BrokerHeartbeatRequest{}));
@@ -50,14 +55,17 @@ TEST_CASE("control: a controller that is not the active one says so, to every re
   });
 }
 
-TEST_CASE("control: a broker finds the new controller by itself, and so does a controller that is none any more") {
+TEST_CASE(
+    "control: a broker finds the new controller by itself, and so does a controller that is none "
+    "any more") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
   for (int round = 0; round < 3; ++round) {
     Cluster::Process& old = *cluster.active();
     cluster.world().kill(old.sim);
-    cluster.world().run_for(1ms);  // else the broker could not know that its request reached no controller
+    // else the broker could not know that its request reached no controller
+    cluster.world().run_for(1ms);
     const Time asked = cluster.world().now();
     cluster.topic(broker, "t" + std::to_string(round), {11});
     CHECK(cluster.world().now() - asked < 3s);
@@ -68,7 +76,9 @@ TEST_CASE("control: a broker finds the new controller by itself, and so does a c
   CHECK(cluster.image().topics().size() == 6);
 }
 
-TEST_CASE("control: the caller learns that there was more than one attempt, of which another may be carried out as well") {
+TEST_CASE(
+    "control: the caller learns that there was more than one attempt, of which another may be "
+    "carried out as well") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   const auto repeated = [&] {
@@ -84,7 +94,9 @@ TEST_CASE("control: the caller learns that there was more than one attempt, of w
   CHECK(repeated());
 }
 
-TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new controller goes on asking the old one") {
+TEST_CASE(
+    "control: with KAFKA-14154 put back, a broker that knows of a new controller goes on asking "
+    "the old one") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>());
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
@@ -95,7 +107,8 @@ TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new cont
   for (const Cluster::Process& process : cluster.processes()) {
     if (process.controls && &process != &old) voters.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // Otherwise the old controller would notice that no voter responds.
+  // Otherwise the old controller would notice that no voter responds.
+  cluster.world().freeze_clock(old.sim);
   cluster.world().partition({old.sim}, voters);
   const auto leader = [&] { return broker.node->core().leader(); };
   REQUIRE(cluster.run_until([&] { return leader() && *leader() != old.key; }, 10s));
@@ -106,7 +119,9 @@ TEST_CASE("control: with KAFKA-14154 put back, a broker that knows of a new cont
   CHECK(said == (wrong ? old.id() : leader()->node.value()));
 }
 
-TEST_CASE("control: a call that finds no controller fails at its deadline, and one on a closed channel at once") {
+TEST_CASE(
+    "control: a call that finds no controller fails at its deadline, and one on a closed channel "
+    "at once") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   for (const BrokerId id : {1, 2, 3}) cluster.world().kill(cluster.process(id).sim);
@@ -122,13 +137,16 @@ TEST_CASE("control: a call that finds no controller fails at its deadline, and o
   });
 }
 
-TEST_CASE("control: leadership is handed over with the controller's role, and kept if the successor is down") {
+TEST_CASE(
+    "control: leadership is handed over with the controller's role, and kept if the successor is "
+    "down") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& old = *cluster.active();
   Cluster::Process& next = cluster.process(old.id() % 3 + 1);
-  cluster.on(old,
-             [&](Cluster::Process& self) { CHECK(self.node->transfer_leadership(next.key).rejection == raft::Rejection::none); });
+  cluster.on(old, [&](Cluster::Process& self) {
+    CHECK(self.node->transfer_leadership(next.key).rejection == raft::Rejection::none);
+  });
   REQUIRE(cluster.run_until([&] { return next.service->active(); }, 5s));
   CHECK_FALSE(old.service->active());
 
@@ -146,7 +164,8 @@ TEST_CASE("control: leadership is handed over with the controller's role, and ke
   CHECK(cluster.image().topic("early") == nullptr);
 }
 
-TEST_CASE("control: the quorum is described by its leader: voters, observers and how far they are") {
+TEST_CASE(
+    "control: the quorum is described by its leader: voters, observers and how far they are") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   cluster.world().run_for(2s);
@@ -219,19 +238,23 @@ TEST_CASE("control: a controller that joins is made a voter, and one that leaves
 
   // The leader itself goes: another one takes over.
   const Cluster::Process& old = *cluster.active();
-  protocol::RemoveRaftVoterRequest remove{"other", old.id(), quorum::wire::uuid_of(old.key.directory)};
+  protocol::RemoveRaftVoterRequest remove{"other", old.id(),
+                                          quorum::wire::uuid_of(old.key.directory)};
   CHECK(cluster.ask(client, remove).error_code == ErrorCode::inconsistent_cluster_id);
   remove.cluster_id.reset();
   const ErrorCode first = cluster.ask(client, remove).error_code;
   CHECK((first == ErrorCode::none || first == ErrorCode::voter_not_found));
-  REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr && cluster.active() != &old; }, 10s));
+  REQUIRE(cluster.run_until([&] { return cluster.active() != nullptr && cluster.active() != &old; },
+                            10s));
   CHECK(cluster.active()->node->core().voters().size() == 3);
   CHECK_FALSE(cluster.active()->node->core().voters().contains(old.key));
   CHECK(cluster.ask(client, remove).error_code == ErrorCode::voter_not_found);
   cluster.topic(client, "a", {11});
 }
 
-TEST_CASE("control: a process without a controller is not made a voter: elected, it would leave the cluster without one") {
+TEST_CASE(
+    "control: a process without a controller is not made a voter: elected, it would leave the "
+    "cluster without one") {
   Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& broker = cluster.process(11);
@@ -246,13 +269,16 @@ TEST_CASE("control: a process without a controller is not made a voter: elected,
   CHECK(cluster.active()->node->core().voters().size() == 3);
 }
 
-TEST_CASE("control: a controller that lost its role for a moment has it back on top of all that it had decided") {
+TEST_CASE(
+    "control: a controller that lost its role for a moment has it back on top of all that it had "
+    "decided") {
   Cluster cluster({.controllers = 2, .brokers = 1, .controller = controller_config()});
   cluster.settle();
   Cluster::Process& leader = *cluster.active();
   Cluster::Process& other = cluster.process(3 - leader.id());
   const raft::Term term = leader.node->core().term();
-  // The other one is heard, and has nothing on its disk: nothing is committed, and leadership cannot be handed over.
+  // The other one is heard, and has nothing on its disk: nothing is committed, and leadership
+  // cannot be handed over.
   cluster.world().stall_disk(other.sim, 1s);
   cluster.on(leader, [&](Cluster::Process& self) {
     protocol::CreateTopicsRequest request;
@@ -272,7 +298,10 @@ TEST_CASE("control: a controller that lost its role for a moment has it back on 
 }
 
 TEST_CASE("control: a process that comes late gets the metadata as a snapshot") {
-  Cluster cluster({.controllers = 3, .brokers = 1, .controller = controller_config(), .snapshot_after_bytes = 1000});
+  Cluster cluster({.controllers = 3,
+                   .brokers = 1,
+                   .controller = controller_config(),
+                   .snapshot_after_bytes = 1000});
   cluster.settle();
   for (int i = 0; i < 40; ++i) cluster.topic(cluster.process(11), "t" + std::to_string(i), {11});
   cluster.add_controller(4);
@@ -287,7 +316,8 @@ TEST_CASE("control: a process that comes late gets the metadata as a snapshot") 
   cluster.on(cluster.process(4), [](Cluster::Process& late) {
     const std::int64_t applied = late.log->image().applied();
     CHECK(late.log->wait_applied(applied, late.env->clock.now()).has_value());
-    CHECK(late.log->wait_applied(applied + 1, after(late.env->clock.now(), 10ms)).error() == Errc::timed_out);
+    CHECK(late.log->wait_applied(applied + 1, after(late.env->clock.now(), 10ms)).error() ==
+          Errc::timed_out);
   });
 }
 

@@ -10,7 +10,9 @@ namespace {
 using protocol::AlterPartitionRequest;
 using Ids = std::vector<BrokerId>;
 
-Cluster small_cluster(int brokers) { return Cluster({.controllers = 1, .brokers = brokers, .controller = controller_config()}); }
+Cluster small_cluster(int brokers) {
+  return Cluster({.controllers = 1, .brokers = brokers, .controller = controller_config()});
+}
 
 template <class Parts>
 std::vector<ErrorCode> codes_of(const Parts& parts) {
@@ -19,7 +21,8 @@ std::vector<ErrorCode> codes_of(const Parts& parts) {
   return codes;
 }
 
-TEST_CASE("control: a created topic is described as it is, and names that come twice are left alone") {
+TEST_CASE(
+    "control: a created topic is described as it is, and names that come twice are left alone") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
@@ -33,9 +36,10 @@ TEST_CASE("control: a created topic is described as it is, and names that come t
   request.topics.push_back({"odd", 1, 1, {}, {{"no.such.key", "5"}}});
   request.topics.push_back({"null", 1, 1, {}, {{"retention.ms", std::nullopt}}});
   const protocol::CreateTopicsResponse response = cluster.ask(client, request);
-  CHECK(codes_of(response.topics) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_request,
-                                               ErrorCode::invalid_replication_factor, ErrorCode::invalid_replica_assignment,
-                                               ErrorCode::invalid_config, ErrorCode::invalid_config});
+  CHECK(codes_of(response.topics) ==
+        std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_request,
+                    ErrorCode::invalid_replication_factor, ErrorCode::invalid_replica_assignment,
+                    ErrorCode::invalid_config, ErrorCode::invalid_config});
   CHECK(response.topics[0].num_partitions == 3);
   CHECK(response.topics[0].replication_factor == 2);
   CHECK(response.topics[1].num_partitions == 2);
@@ -44,7 +48,8 @@ TEST_CASE("control: a created topic is described as it is, and names that come t
   const metadata::ClusterImage& image = cluster.image();
   CHECK(image.topics().size() == 2);
   CHECK(image.topic("a")->id == response.topics[0].topic_id);
-  CHECK(image.config(metadata::ConfigScope::topic, "a") == metadata::ConfigValues{{"retention.ms", "5"}});
+  CHECK(image.config(metadata::ConfigScope::topic, "a") ==
+        metadata::ConfigValues{{"retention.ms", "5"}});
   CHECK(cluster.partition("b", 0).replicas == Ids{11});
   CHECK(cluster.partition("b", 1).replicas == Ids{12});
   CHECK(response.metadata_applied == image.applied());
@@ -90,7 +95,8 @@ TEST_CASE("control: topics grow by partitions, and not by less than one") {
   request.topics.push_back({"c", 1, std::nullopt});
   request.topics.push_back({"none", 2, std::nullopt});
   CHECK(codes_of(cluster.ask(client, request).results) ==
-        std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_partitions, ErrorCode::unknown_topic_or_partition});
+        std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_partitions,
+                    ErrorCode::unknown_topic_or_partition});
   CHECK(cluster.image().topic("a")->partitions.size() == 3);
   CHECK(cluster.partition("b", 1).replicas == Ids{12});
   request.topics = {{"c", 2, Assignments{}}, {"a", 4, std::nullopt}, {"a", 5, std::nullopt}};
@@ -106,10 +112,12 @@ TEST_CASE("control: topics are deleted by name and by id") {
   for (const char* name : {"a", "b", "c"}) cluster.topic(client, name, {11});
   const Uuid b = cluster.image().topic("b")->id;
   protocol::DeleteTopicsRequest request;
-  request.topics = {{"a", {}}, {std::nullopt, b}, {"none", {}}, {std::nullopt, Uuid::of(1, 1)}, {"c", {}}, {"c", {}}};
+  request.topics = {{"a", {}}, {std::nullopt, b}, {"none", {}}, {std::nullopt, Uuid::of(1, 1)},
+                    {"c", {}}, {"c", {}}};
   const protocol::DeleteTopicsResponse response = cluster.ask(client, request);
-  CHECK(codes_of(response.responses) == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::unknown_topic_or_partition,
-                                                  ErrorCode::unknown_topic_id, ErrorCode::invalid_request});
+  CHECK(codes_of(response.responses) ==
+        std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::unknown_topic_or_partition,
+                    ErrorCode::unknown_topic_id, ErrorCode::invalid_request});
   CHECK(response.responses[1].name == "b");
   CHECK(cluster.image().topics().size() == 1);
   CHECK(response.metadata_applied == cluster.image().applied());
@@ -129,17 +137,20 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   replace.resources.push_back({4, "5", {}});
   replace.resources.push_back({4, "11", {{"x", std::nullopt}}});
   CHECK(codes_of(cluster.ask(client, replace).responses) ==
-        std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition, ErrorCode::invalid_request, ErrorCode::none,
+        std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition,
+                    ErrorCode::invalid_request, ErrorCode::none,
                     ErrorCode::broker_id_not_registered, ErrorCode::invalid_request});
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "5"}, {"segment.ms", "6"}});
   CHECK(cluster.image().config(metadata::ConfigScope::broker, "").size() == 2);
-  replace.resources = {{4, "", {{"retention.ms", "7"}}}};  // min.insync.replicas has no default there
+  // min.insync.replicas has no default there
+  replace.resources = {{4, "", {{"retention.ms", "7"}}}};
   CHECK(codes_of(cluster.ask(client, replace).responses) == std::vector{ErrorCode::invalid_config});
   replace.resources = {{2, "a", {{"segment.ms", "8"}}}};
   CHECK(codes_of(cluster.ask(client, replace).responses) == std::vector{ErrorCode::none});
   CHECK(values() == metadata::ConfigValues{{"segment.ms", "8"}});
 
-  const auto change = [&](const char* key, std::int8_t operation, std::optional<std::string> value) {
+  const auto change = [&](const char* key, std::int8_t operation,
+                          std::optional<std::string> value) {
     protocol::IncrementalAlterConfigsRequest request;
     request.resources.push_back({2, "a", {{key, operation, std::move(value)}}});
     return cluster.ask(client, request).responses.front().error_code;
@@ -154,12 +165,14 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "9"}});
 }
 
-AlterPartitionRequest isr_change(Cluster& cluster, Cluster::Process& leader, const std::string& topic, const Ids& isr) {
+AlterPartitionRequest isr_change(Cluster& cluster, Cluster::Process& leader,
+                                 const std::string& topic, const Ids& isr) {
   const metadata::PartitionRecord& partition = cluster.partition(topic);
   AlterPartitionRequest::Topic::Partition wanted;
   wanted.leader_epoch = partition.leader_epoch;
   wanted.partition_epoch = partition.partition_epoch;
-  for (const BrokerId id : isr) wanted.new_isr_with_epochs.push_back({id, cluster.process(id).broker_epoch});
+  for (const BrokerId id : isr)
+    wanted.new_isr_with_epochs.push_back({id, cluster.process(id).broker_epoch});
   return {leader.id(), leader.broker_epoch, {{partition.topic_id, {wanted}}}};
 }
 
@@ -172,17 +185,22 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
   protocol::AlterPartitionResponse response = cluster.ask(leader, request);
   CHECK(response.error_code == ErrorCode::none);
   CHECK(response.topics.front().partitions.front().isr == Ids{11});
-  CHECK(response.topics.front().partitions.front().partition_epoch == cluster.partition("a").partition_epoch);
+  CHECK(response.topics.front().partitions.front().partition_epoch ==
+        cluster.partition("a").partition_epoch);
   CHECK(response.topics.front().partitions.front().leader_id == 11);
   CHECK(response.topics.front().partitions.front().min_insync_replicas ==
         1);  // by which the leader goes until it has heard of another
-  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code == ErrorCode::invalid_update_version);
+  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
+        ErrorCode::invalid_update_version);
 
   request = isr_change(cluster, leader, "a", {11, 12});
   request.topics.front().partitions.front().new_isr_with_epochs.back().broker_epoch += 1;
-  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code == ErrorCode::ineligible_replica);
-  request.topics.front().partitions.front().new_isr_with_epochs.back().broker_epoch = -1;  // not to be checked
-  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code == ErrorCode::none);
+  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
+        ErrorCode::ineligible_replica);
+  // not to be checked
+  request.topics.front().partitions.front().new_isr_with_epochs.back().broker_epoch = -1;
+  CHECK(cluster.ask(leader, request).topics.front().partitions.front().error_code ==
+        ErrorCode::none);
   CHECK(cluster.partition("a").isr == Ids{11, 12});
   request.broker_epoch += 1;
   response = cluster.ask(leader, request);
@@ -190,7 +208,8 @@ TEST_CASE("control: a leader changes the ISR, if it knows the epochs") {
   CHECK(response.topics.empty());
 }
 
-TEST_CASE("control: a partition moves to other brokers, and the move is listed while it is under way") {
+TEST_CASE(
+    "control: a partition moves to other brokers, and the move is listed while it is under way") {
   Cluster cluster = small_cluster(3);
   cluster.settle();
   Cluster::Process& leader = cluster.process(11);
@@ -200,8 +219,10 @@ TEST_CASE("control: a partition moves to other brokers, and the move is listed w
   move.topics.push_back({"a", {Partition{0, Ids{11, 13}}, Partition{1, Ids{11}}}});
   move.topics.push_back({"none", {Partition{0, std::nullopt}}});
   const auto response = cluster.ask(leader, move);
-  CHECK(codes_of(response.responses[0].partitions) == std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition});
-  CHECK(codes_of(response.responses[1].partitions) == std::vector{ErrorCode::unknown_topic_or_partition});
+  CHECK(codes_of(response.responses[0].partitions) ==
+        std::vector{ErrorCode::none, ErrorCode::unknown_topic_or_partition});
+  CHECK(codes_of(response.responses[1].partitions) ==
+        std::vector{ErrorCode::unknown_topic_or_partition});
 
   using Listed = std::vector<protocol::ListPartitionReassignmentsRequest::Topic>;
   protocol::ListPartitionReassignmentsRequest list;
@@ -215,14 +236,18 @@ TEST_CASE("control: a partition moves to other brokers, and the move is listed w
   list.topics = Listed{{"a", {0}}};
   CHECK(cluster.ask(leader, list).topics.size() == 1);
 
-  CHECK(cluster.ask(leader, isr_change(cluster, leader, "a", {11, 12, 13})).error_code == ErrorCode::none);
+  CHECK(cluster.ask(leader, isr_change(cluster, leader, "a", {11, 12, 13})).error_code ==
+        ErrorCode::none);
   CHECK(cluster.partition("a").replicas == Ids{11, 13});
   CHECK(cluster.ask(leader, list).topics.empty());
   move.topics = {{"a", {Partition{0, std::nullopt}}}};
-  CHECK(codes_of(cluster.ask(leader, move).responses[0].partitions) == std::vector{ErrorCode::no_reassignment_in_progress});
+  CHECK(codes_of(cluster.ask(leader, move).responses[0].partitions) ==
+        std::vector{ErrorCode::no_reassignment_in_progress});
 }
 
-TEST_CASE("control: leaders are elected as asked for; asked for all partitions, only elections are spoken of") {
+TEST_CASE(
+    "control: leaders are elected as asked for; asked for all partitions, only elections are "
+    "spoken of") {
   Cluster cluster = small_cluster(2);
   cluster.settle();
   Cluster::Process& client = cluster.process(12);
@@ -234,18 +259,23 @@ TEST_CASE("control: leaders are elected as asked for; asked for all partitions, 
   request.topic_partitions = {{"a", {0, 7}}, {"b", {0}}, {"none", {0}}};
   auto response = cluster.ask(client, request);
   CHECK(codes_of(response.replica_election_results[0].partition_result) ==
-        std::vector{ErrorCode::preferred_leader_not_available, ErrorCode::unknown_topic_or_partition});
-  CHECK(codes_of(response.replica_election_results[1].partition_result) == std::vector{ErrorCode::election_not_needed});
-  CHECK(codes_of(response.replica_election_results[2].partition_result) == std::vector{ErrorCode::unknown_topic_or_partition});
+        std::vector{ErrorCode::preferred_leader_not_available,
+                    ErrorCode::unknown_topic_or_partition});
+  CHECK(codes_of(response.replica_election_results[1].partition_result) ==
+        std::vector{ErrorCode::election_not_needed});
+  CHECK(codes_of(response.replica_election_results[2].partition_result) ==
+        std::vector{ErrorCode::unknown_topic_or_partition});
 
   cluster.world().restart(cluster.process(11).sim, 0ns);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(11); }, 10s));
-  CHECK(cluster.ask(client, isr_change(cluster, client, "a", {11, 12})).error_code == ErrorCode::none);
+  CHECK(cluster.ask(client, isr_change(cluster, client, "a", {11, 12})).error_code ==
+        ErrorCode::none);
   request.topic_partitions.reset();
   response = cluster.ask(client, request);
   REQUIRE(response.replica_election_results.size() == 1);
   CHECK(response.replica_election_results[0].topic == "a");
-  CHECK(codes_of(response.replica_election_results[0].partition_result) == std::vector{ErrorCode::none});
+  CHECK(codes_of(response.replica_election_results[0].partition_result) ==
+        std::vector{ErrorCode::none});
   CHECK(cluster.partition("a").leader == 11);
   CHECK(cluster.ask(client, request).replica_election_results.empty());
 }
@@ -255,20 +285,25 @@ TEST_CASE("control: features are described by levels, and unknown levels are ref
   cluster.settle();
   Cluster::Process& client = cluster.process(11);
   const std::int64_t before = cluster.image().applied();
-  const auto update = [&](const std::string& feature, std::int16_t level, protocol::FeatureUpgradeType type) {
+  const auto update = [&](const std::string& feature, std::int16_t level,
+                          protocol::FeatureUpgradeType type) {
     protocol::UpdateFeaturesRequest request;
     request.feature_updates.push_back({feature, level, false, type});
     return cluster.ask(client, request).error_code;
   };
   using protocol::FeatureUpgradeType;
   CHECK(update("metadata.version", 3, FeatureUpgradeType::upgrade) == ErrorCode::none);
-  CHECK(update("metadata.version", 4, FeatureUpgradeType::upgrade) == ErrorCode::invalid_update_version);
-  CHECK(update("metadata.version", 0, FeatureUpgradeType::unsafe_downgrade) == ErrorCode::invalid_update_version);
-  CHECK(update("share.version", 1, FeatureUpgradeType::upgrade) == ErrorCode::invalid_update_version);
+  CHECK(update("metadata.version", 4, FeatureUpgradeType::upgrade) ==
+        ErrorCode::invalid_update_version);
+  CHECK(update("metadata.version", 0, FeatureUpgradeType::unsafe_downgrade) ==
+        ErrorCode::invalid_update_version);
+  CHECK(update("share.version", 1, FeatureUpgradeType::upgrade) ==
+        ErrorCode::invalid_update_version);
   CHECK(update("metadata.version", 3, FeatureUpgradeType{9}) == ErrorCode::invalid_update_version);
   CHECK(cluster.image().applied() == before);
-  CHECK(cluster.image().features() ==
-        metadata::FeatureLevels{{"group.version", 1}, {"metadata.version", 3}, {"transaction.version", 2}});
+  CHECK(cluster.image().features() == metadata::FeatureLevels{{"group.version", 1},
+                                                              {"metadata.version", 3},
+                                                              {"transaction.version", 2}});
 }
 
 TEST_CASE("control: registrations that make no sense are refused") {
@@ -280,7 +315,8 @@ TEST_CASE("control: registrations that make no sense are refused") {
   good.cluster_id = "test";
   good.incarnation_id = Uuid::of(5, 5);
   good.listeners = {{"PLAINTEXT", "n12", 9092, 0}};
-  good.features = {{"metadata.version", 1, 3}, {"group.version", 0, 1}, {"transaction.version", 0, 2}};
+  good.features = {
+      {"metadata.version", 1, 3}, {"group.version", 0, 1}, {"transaction.version", 0, 2}};
   good.log_dirs = {Uuid::of(5, 6)};
   const auto code_of = [&](auto&& spoil) {
     protocol::BrokerRegistrationRequest request = good;
@@ -289,8 +325,10 @@ TEST_CASE("control: registrations that make no sense are refused") {
   };
   CHECK(code_of([](auto& r) { r.cluster_id = "other"; }) == ErrorCode::inconsistent_cluster_id);
   CHECK(code_of([](auto& r) { r.listeners.clear(); }) == ErrorCode::invalid_registration);
-  CHECK(code_of([](auto& r) { r.listeners.front().security_protocol = 1; }) == ErrorCode::invalid_registration);
-  CHECK(code_of([](auto& r) { r.is_migrating_zk_broker = true; }) == ErrorCode::invalid_registration);
+  CHECK(code_of([](auto& r) { r.listeners.front().security_protocol = 1; }) ==
+        ErrorCode::invalid_registration);
+  CHECK(code_of([](auto& r) { r.is_migrating_zk_broker = true; }) ==
+        ErrorCode::invalid_registration);
   CHECK(code_of([](auto& r) { r.features.clear(); }) == ErrorCode::unsupported_version);
   CHECK(code_of([](auto& r) { r.broker_id = 11; }) == ErrorCode::duplicate_broker_registration);
   CHECK(cluster.image().brokers().size() == 1);

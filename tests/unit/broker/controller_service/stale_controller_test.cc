@@ -15,7 +15,9 @@ Cluster three_controllers(int brokers) {
 
 /// With the KAFKA-14154 bug enabled, a controller responds from its own possibly stale state, and
 /// brokers keep asking their previous controller.
-ArmedBugs armed_if(bool wrong) { return ArmedBugs(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>()); }
+ArmedBugs armed_if(bool wrong) {
+  return ArmedBugs(wrong ? std::vector{&bugs::kafka_14154} : std::vector<const Bug*>());
+}
 
 bool has_successor(Cluster& cluster, const Cluster::Process& old) {
   return std::ranges::any_of(cluster.processes(), [&](const Cluster::Process& process) {
@@ -46,10 +48,12 @@ class Questions {
 
   std::size_t count() const { return said_.size(); }
   std::size_t on_response() const {
-    return static_cast<std::size_t>(std::ranges::count_if(said_, [](const Said& said) { return said.responded; }));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(said_, [](const Said& said) { return said.responded; }));
   }
   std::size_t refused() const {
-    return static_cast<std::size_t>(std::ranges::count_if(said_, [](const Said& said) { return said.not_controller; }));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(said_, [](const Said& said) { return said.not_controller; }));
   }
 
  private:
@@ -71,7 +75,9 @@ class Questions {
   std::deque<Said> said_;
 };
 
-std::uint64_t read_rounds(Cluster& cluster) { return std::get<raft::Leader>(cluster.active()->node->core().role()).read_round; }
+std::uint64_t read_rounds(Cluster& cluster) {
+  return std::get<raft::Leader>(cluster.active()->node->core().role()).read_round;
+}
 
 TEST_CASE("control: a controller that has a successor serves no read from its own state") {
   const bool wrong = GENERATE(false, true);
@@ -89,7 +95,8 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   for (const Cluster::Process& process : cluster.processes()) {
     if (&process != &old) others.push_back(process.sim);
   }
-  cluster.world().freeze_clock(old.sim);  // Otherwise the old controller would notice that no voter responds.
+  // Otherwise the old controller would notice that no voter responds.
+  cluster.world().freeze_clock(old.sim);
   cluster.world().partition({old.sim}, others);
   REQUIRE(cluster.run_until([&] { return has_successor(cluster, old); }, 10s));
   CHECK(old.service->active());
@@ -102,7 +109,9 @@ TEST_CASE("control: a controller that has a successor serves no read from its ow
   CHECK(after.refused() == (wrong ? 0 : after.count()));
 }
 
-TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and questions that come together share one") {
+TEST_CASE(
+    "control: heartbeats with nothing to say cost the voters no round, and questions that come "
+    "together share one") {
   Cluster cluster = three_controllers(3);
   cluster.settle();
   cluster.world().run_for(1s);
@@ -112,11 +121,14 @@ TEST_CASE("control: heartbeats with nothing to say cost the voters no round, and
   std::deque<Questions> questions;
   for (int i = 0; i < 20; ++i) questions.emplace_back(*cluster.active());
   cluster.world().run_for(1s);
-  CHECK(std::ranges::all_of(questions, [](const Questions& asked) { return asked.on_response() == asked.count(); }));
+  CHECK(std::ranges::all_of(
+      questions, [](const Questions& asked) { return asked.on_response() == asked.count(); }));
   CHECK(read_rounds(cluster) - before <= 2);
 }
 
-TEST_CASE("control: a caller that waits for a controller that is paused gets a response from its successor") {
+TEST_CASE(
+    "control: a caller that waits for a controller that is paused gets a response from its "
+    "successor") {
   const bool wrong = GENERATE(false, true);
   const ArmedBugs armed = armed_if(wrong);
   Cluster cluster = three_controllers(2);
@@ -131,7 +143,8 @@ TEST_CASE("control: a caller that waits for a controller that is paused gets a r
   const auto ask = [&](const auto& request) {
     broker.env->tasks.spawn_root("test", [&, request] {
       bool repeated = false;
-      const auto response = broker.channel->call(request, after(broker.env->clock.now(), 30s), &repeated);
+      const auto response =
+          broker.channel->call(request, after(broker.env->clock.now(), 30s), &repeated);
       REQUIRE(response.has_value());
       CHECK_FALSE(is_not_controller(*response));
       CHECK(repeated);
@@ -153,7 +166,8 @@ TEST_CASE("control: a caller that waits for a controller that is paused gets a r
   CHECK(cluster.run_until([&] { return responded == 2; }, 10s));
 }
 
-// Sent again, it would come into force a second time when the network lets the first copy through, and undo later changes.
+// Sent again, it would come into force a second time when the network lets the first copy through,
+// and undo later changes.
 TEST_CASE("control: a change that may have reached a controller is not sent to its successor") {
   Cluster cluster = three_controllers(1);
   cluster.settle();
@@ -167,7 +181,8 @@ TEST_CASE("control: a change that may have reached a controller is not sent to i
   broker.env->tasks.spawn_root("test", [&] {
     protocol::IncrementalAlterConfigsRequest change;
     change.resources.push_back({2, "a", {{"segment.bytes", 0, "20000"}}});
-    const auto response = broker.channel->call(change, after(broker.env->clock.now(), 30s), &repeated);
+    const auto response =
+        broker.channel->call(change, after(broker.env->clock.now(), 30s), &repeated);
     REQUIRE_FALSE(response.has_value());
     error = response.error().code;
   });

@@ -45,7 +45,9 @@ struct Known {
 
 }  // namespace
 
-TEST_CASE("fetch cache: each epoch is accepted once, in order, and with the naming of topics that the session began with") {
+TEST_CASE(
+    "fetch cache: each epoch is accepted once, in order, and with the naming of topics that the "
+    "session began with") {
   Cache c({10, 1000});
   const SessionId id = c.open(alice);
   CHECK(c.use(id, 2, alice) == Verdict::wrong_epoch);
@@ -57,10 +59,13 @@ TEST_CASE("fetch cache: each epoch is accepted once, in order, and with the nami
   CHECK(next_epoch(INT32_MAX) == 1);
 }
 
-TEST_CASE("fetch cache: another principal, or another incarnation of a follower, can neither use a session nor close it") {
+TEST_CASE(
+    "fetch cache: another principal, or another incarnation of a follower, can neither use a "
+    "session nor close it") {
   const Owner follower{"User:node", 2, 12};
-  for (const auto& [owner, other] : {std::pair(alice, bob), std::pair(follower, Owner{"User:node", 2, 13}),
-                                     std::pair(follower, Owner{"User:node", 3, 12}), std::pair(follower, Owner{"User:node"})}) {
+  for (const auto& [owner, other] :
+       {std::pair(alice, bob), std::pair(follower, Owner{"User:node", 2, 13}),
+        std::pair(follower, Owner{"User:node", 3, 12}), std::pair(follower, Owner{"User:node"})}) {
     Cache c({10, 1000});
     const SessionId id = c.open(owner);
     CHECK(c.use(id, 1, other) == Verdict::not_found);
@@ -80,7 +85,9 @@ TEST_CASE("fetch cache: a follower has one session") {
   CHECK(c.cache.session_count() == 2);
 }
 
-TEST_CASE("fetch cache: a full cache evicts an idle session first, then an old and smaller one, and else declines") {
+TEST_CASE(
+    "fetch cache: a full cache evicts an idle session first, then an old and smaller one, and else "
+    "declines") {
   Cache c({2, 1000});
   const SessionId small = c.open(alice, 10);
   const SessionId idle = c.open(alice, 500);
@@ -96,7 +103,9 @@ TEST_CASE("fetch cache: a full cache evicts an idle session first, then an old a
   CHECK(c.cache.take_ended() == std::vector{small});
 }
 
-TEST_CASE("fetch cache: under any requests it keeps its limits, and evicts no session that is busy or young") {
+TEST_CASE(
+    "fetch cache: under any requests it keeps its limits, and evicts no session that is busy or "
+    "young") {
   constexpr Limits limits{6, 300};
   int evictions = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
@@ -110,14 +119,16 @@ TEST_CASE("fetch cache: under any requests it keeps its limits, and evicts no se
       const auto id = static_cast<SessionId>(random.below(10));
       const std::size_t bytes = 1 + random.below(100);
       const auto found = known.find(id);
-      const bool is_own = found != known.end() && !found->second.ended && found->second.owner == owner;
+      const bool is_own =
+          found != known.end() && !found->second.ended && found->second.owner == owner;
       const bool is_busy = found != known.end() && found->second.busy;
       const std::uint64_t action = random.below(6);
       const bool closes = action == 0;
       if (closes) {
         c.cache.close(id, owner);
       } else if (action == 1) {
-        const SessionId opened = c.cache.open(static_cast<std::uint32_t>(id), owner, true, bytes, c.now);
+        const SessionId opened =
+            c.cache.open(static_cast<std::uint32_t>(id), owner, true, bytes, c.now);
         if (opened != no_session) REQUIRE(known.emplace(opened, Known{owner, bytes, c.now}).second);
       } else if (action == 2 && is_busy) {
         if (c.cache.resize(id, bytes, c.now)) found->second.bytes = bytes;
@@ -140,7 +151,8 @@ TEST_CASE("fetch cache: under any requests it keeps its limits, and evicts no se
         REQUIRE_FALSE(session.busy);
         REQUIRE(c.now - session.opened_at >= eviction_age);
       }
-      std::erase_if(known, [](const auto& entry) { return entry.second.ended && !entry.second.busy; });
+      std::erase_if(known,
+                    [](const auto& entry) { return entry.second.ended && !entry.second.busy; });
       std::size_t total = 0;
       for (const auto& [key, session] : known) total += session.bytes;
       REQUIRE(c.cache.bytes() == total);

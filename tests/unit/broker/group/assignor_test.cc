@@ -13,15 +13,18 @@ AssignmentProblem random_problem(RandomStream& random, std::uint32_t subscriptio
   AssignmentProblem problem;
   problem.subscriptions.resize(subscriptions);
   problem.members.resize(subscriptions + random.below(6));
-  for (std::uint32_t i = 0; i < problem.members.size(); ++i) problem.members[i].subscription = i % subscriptions;
+  for (std::uint32_t i = 0; i < problem.members.size(); ++i)
+    problem.members[i].subscription = i % subscriptions;
   for (std::uint32_t topic = 0; topic < 6; ++topic) {
     problem.partition_counts.push_back(static_cast<std::uint32_t>(random.between(1, 9)));
     for (std::uint32_t i = 0; i < subscriptions; ++i) {
-      if (i == topic % subscriptions || random.chance({1, 4})) problem.subscriptions[i].push_back(topic);
+      if (i == topic % subscriptions || random.chance({1, 4}))
+        problem.subscriptions[i].push_back(topic);
     }
     for (std::uint32_t index = 0; index < problem.partition_counts.back(); ++index) {
       const std::size_t among = 1 + random.below(problem.members.size());
-      if (random.chance({3, 4})) problem.members[random.below(among)].previous.push_back({topic, index});
+      if (random.chance({3, 4}))
+        problem.members[random.below(among)].previous.push_back({topic, index});
     }
   }
   return problem;
@@ -31,10 +34,12 @@ bool subscribes(const AssignmentProblem& problem, std::size_t member, std::uint3
   return std::ranges::count(problem.subscriptions[problem.members[member].subscription], topic) > 0;
 }
 
-void require_one_subscriber_each(const AssignmentProblem& problem, const std::vector<Share>& shares) {
+void require_one_subscriber_each(const AssignmentProblem& problem,
+                                 const std::vector<Share>& shares) {
   std::set<NumberedPartition> left;
   for (std::uint32_t topic = 0; topic < problem.partition_counts.size(); ++topic) {
-    for (std::uint32_t index = 0; index < problem.partition_counts[topic]; ++index) left.insert({topic, index});
+    for (std::uint32_t index = 0; index < problem.partition_counts[topic]; ++index)
+      left.insert({topic, index});
   }
   for (std::size_t member = 0; member < shares.size(); ++member) {
     for (const NumberedPartition& partition : shares[member])
@@ -47,10 +52,13 @@ void require_one_subscriber_each(const AssignmentProblem& problem, const std::ve
 
 TEST_CASE("assignors: range gives runs, the longer ones first, and equal numbers of equal topics") {
   const AssignmentProblem problem{{3, 3}, {{0, 1}}, {{0, {}}, {0, {}}}};
-  CHECK(assign_range(problem) == std::vector<Share>{{{0, 0}, {0, 1}, {1, 0}, {1, 1}}, {{0, 2}, {1, 2}}});
+  CHECK(assign_range(problem) ==
+        std::vector<Share>{{{0, 0}, {0, 1}, {1, 0}, {1, 1}}, {{0, 2}, {1, 2}}});
 }
 
-TEST_CASE("assignors: each partition gets one subscriber, and no chain of moves would balance uniform better") {
+TEST_CASE(
+    "assignors: each partition gets one subscriber, and no chain of moves would balance uniform "
+    "better") {
   RandomStream random(1);
   for (std::uint32_t round = 0; round < 1000; ++round) {
     const AssignmentProblem problem = random_problem(random, 1 + round % 7);
@@ -62,8 +70,11 @@ TEST_CASE("assignors: each partition gets one subscriber, and no chain of moves 
       for (std::size_t i = 0; i < reached.size(); ++i) {
         REQUIRE(shares[reached[i]].size() + 1 >= shares[giver].size());
         for (std::size_t taker = 0; taker < shares.size(); ++taker) {
-          const auto wanted = [&](NumberedPartition partition) { return subscribes(problem, taker, partition.topic); };
-          if (std::ranges::count(reached, taker) == 0 && std::ranges::any_of(shares[reached[i]], wanted))
+          const auto wanted = [&](NumberedPartition partition) {
+            return subscribes(problem, taker, partition.topic);
+          };
+          if (std::ranges::count(reached, taker) == 0 &&
+              std::ranges::any_of(shares[reached[i]], wanted))
             reached.push_back(taker);
         }
       }
@@ -71,7 +82,9 @@ TEST_CASE("assignors: each partition gets one subscriber, and no chain of moves 
   }
 }
 
-TEST_CASE("assignors: with one subscription uniform keeps as many partitions in place as any balanced assignment") {
+TEST_CASE(
+    "assignors: with one subscription uniform keeps as many partitions in place as any balanced "
+    "assignment") {
   RandomStream random(2);
   for (int round = 0; round < 1000; ++round) {
     const AssignmentProblem problem = random_problem(random, 1);
@@ -81,7 +94,8 @@ TEST_CASE("assignors: with one subscription uniform keeps as many partitions in 
     for (std::size_t i = 0; i < shares.size(); ++i) {
       had.push_back(std::ssize(problem.members[i].previous));
       has.push_back(std::ssize(shares[i]));
-      for (const NumberedPartition& partition : shares[i]) kept += std::ranges::count(problem.members[i].previous, partition);
+      for (const NumberedPartition& partition : shares[i])
+        kept += std::ranges::count(problem.members[i].previous, partition);
     }
     std::ranges::sort(had);
     std::ranges::sort(has);

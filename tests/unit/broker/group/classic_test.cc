@@ -4,7 +4,8 @@
 
 namespace faultline::group {
 
-TEST_CASE_METHOD(Rig, "classic: a member gets its id first, and an id that is not used is forgotten") {
+TEST_CASE_METHOD(Rig,
+                 "classic: a member gets its id first, and an id that is not used is forgotten") {
   const auto first = joined(join(join_request(), 4));
   CHECK(first.error_code == ErrorCode::member_id_required);
   pass(11s);
@@ -14,7 +15,9 @@ TEST_CASE_METHOD(Rig, "classic: a member gets its id first, and an id that is no
   CHECK(joined(join(join_request(id), 4)).leader == id);
 }
 
-TEST_CASE_METHOD(Rig, "classic: the first rebalance waits while members arrive, and followers wait for the leader") {
+TEST_CASE_METHOD(
+    Rig,
+    "classic: the first rebalance waits while members arrive, and followers wait for the leader") {
   config.group_initial_rebalance_delay_ms = 3000;
   const RequestId a = join();
   pass(2s);
@@ -30,19 +33,24 @@ TEST_CASE_METHOD(Rig, "classic: the first rebalance waits while members arrive, 
   CHECK(share(follower) == std::vector{3});
 }
 
-TEST_CASE_METHOD(Rig, "classic: wrong protocols, forged ids and generations from the future do not disturb a group") {
+TEST_CASE_METHOD(
+    Rig,
+    "classic: wrong protocols, forged ids and generations from the future do not disturb a group") {
   const auto [a, b] = classic_pair();
   const auto rejection = [&](auto change) {
     auto request = join_request();
     change(request);
     return joined(join(request)).error_code;
   };
-  CHECK(rejection([](auto& r) { r.protocol_type = "connect"; }) == ErrorCode::inconsistent_group_protocol);
-  CHECK(rejection([](auto& r) { r.protocols[0].name = "other"; }) == ErrorCode::inconsistent_group_protocol);
+  CHECK(rejection([](auto& r) { r.protocol_type = "connect"; }) ==
+        ErrorCode::inconsistent_group_protocol);
+  CHECK(rejection([](auto& r) { r.protocols[0].name = "other"; }) ==
+        ErrorCode::inconsistent_group_protocol);
   CHECK(rejection([](auto& r) { r.protocols.clear(); }) == ErrorCode::inconsistent_group_protocol);
   CHECK(rejection([](auto& r) { r.session_timeout_ms = 5; }) == ErrorCode::invalid_session_timeout);
   CHECK(rejection([](auto& r) { r.member_id = "forged"; }) == ErrorCode::unknown_member_id);
-  CHECK(rejection([](auto& r) { r.protocols[0].metadata.resize(group_bytes_max / 2); }) == ErrorCode::group_max_size_reached);
+  CHECK(rejection([](auto& r) { r.protocols[0].metadata.resize(group_bytes_max / 2); }) ==
+        ErrorCode::group_max_size_reached);
   config.group_max_size = 2;
   CHECK(joined(join()).error_code == ErrorCode::group_max_size_reached);
   CHECK(heartbeat(a, 3) == ErrorCode::illegal_generation);
@@ -53,7 +61,8 @@ TEST_CASE_METHOD(Rig, "classic: wrong protocols, forged ids and generations from
   CHECK(heartbeat(b, 2) == ErrorCode::none);
 }
 
-TEST_CASE_METHOD(Rig, "classic: the leader's join rebalances, and commits pass until the generation ends") {
+TEST_CASE_METHOD(
+    Rig, "classic: the leader's join rebalances, and commits pass until the generation ends") {
   const auto [a, b] = classic_pair();
   CHECK(joined(join(join_request(b))).generation_id == 2);
   CHECK(waits(join(join_request(a))));
@@ -64,7 +73,8 @@ TEST_CASE_METHOD(Rig, "classic: the leader's join rebalances, and commits pass u
   CHECK(commit({b, 3}) == ErrorCode::rebalance_in_progress);
 }
 
-TEST_CASE_METHOD(Rig, "classic: heartbeats do not save a member that does not join, or does not sync") {
+TEST_CASE_METHOD(Rig,
+                 "classic: heartbeats do not save a member that does not join, or does not sync") {
   const auto [a, b] = classic_pair();
   const RequestId rejoin = join(join_request(a));
   for (int i = 0; i < 3; ++i, pass(7s)) CHECK(heartbeat(b, 2) == ErrorCode::rebalance_in_progress);
@@ -73,7 +83,9 @@ TEST_CASE_METHOD(Rig, "classic: heartbeats do not save a member that does not jo
   CHECK(state() == "classic Empty");
 }
 
-TEST_CASE_METHOD(Rig, "classic: a new coordinator goes on with the generation, and ends the sessions of silent members") {
+TEST_CASE_METHOD(Rig,
+                 "classic: a new coordinator goes on with the generation, and ends the sessions of "
+                 "silent members") {
   const auto [a, b] = classic_pair();
   pass(9s);
   fail_over();
@@ -84,7 +96,9 @@ TEST_CASE_METHOD(Rig, "classic: a new coordinator goes on with the generation, a
   CHECK(heartbeat(b, 2) == ErrorCode::rebalance_in_progress);
 }
 
-TEST_CASE_METHOD(Rig, "classic: a static member returns without a rebalance unless its topics differ, and fences its old self") {
+TEST_CASE_METHOD(Rig,
+                 "classic: a static member returns without a rebalance unless its topics differ, "
+                 "and fences its old self") {
   const auto [a, b] = classic_pair("one", "two");
   CHECK(joined(join(join_request("", "one"), 8)).leader == a);
   const auto back = joined(join(join_request("", "one"), 9));
@@ -98,7 +112,9 @@ TEST_CASE_METHOD(Rig, "classic: a static member returns without a rebalance unle
   CHECK(joined(other_topics).generation_id == 3);
 }
 
-TEST_CASE_METHOD(Rig, "classic: a static member that returns during a rebalance is not fenced by the next coordinator") {
+TEST_CASE_METHOD(Rig,
+                 "classic: a static member that returns during a rebalance is not fenced by the "
+                 "next coordinator") {
   const auto [a, b] = classic_pair("one", "two");
   join(join_request(a, "one"));
   const auto back = joined(join(join_request("", "two")));
@@ -106,11 +122,14 @@ TEST_CASE_METHOD(Rig, "classic: a static member that returns during a rebalance 
     fail_over();
     CHECK(heartbeat(back.member_id, 3, "two") == ErrorCode::illegal_generation);
   }
-  SECTION("a second return, before SyncGroup (KAFKA-9801)") { CHECK(waits(join(join_request("", "two")))); }
+  SECTION("a second return, before SyncGroup (KAFKA-9801)") {
+    CHECK(waits(join(join_request("", "two"))));
+  }
   CHECK(state() == "classic PreparingRebalance");
 }
 
-TEST_CASE_METHOD(Rig, "classic: members of any protocol type vote among the protocols that all know") {
+TEST_CASE_METHOD(Rig,
+                 "classic: members of any protocol type vote among the protocols that all know") {
   config.group_initial_rebalance_delay_ms = 1;
   RequestId last = no_request;
   for (const Names& names : {Names{"a", "b", "c"}, Names{"a", "c", "c", "b"}, Names{"c", "b"}}) {

@@ -4,7 +4,8 @@
 
 namespace faultline::group {
 
-TEST_CASE_METHOD(Rig, "consumer: a partition moves when its owner has reported it gone, or has taken too long") {
+TEST_CASE_METHOD(
+    Rig, "consumer: a partition moves when its owner has reported it gone, or has taken too long") {
   Consumer a("a"), b("b");
   a.beat(*this);
   b.beat(*this);
@@ -58,7 +59,8 @@ TEST_CASE_METHOD(Rig, "consumer: an assignment is repeated until the member repo
   CHECK(!beat(terse).assignment);
 }
 
-TEST_CASE_METHOD(Rig, "consumer: a bad heartbeat gets the error of its field and leaves nothing behind") {
+TEST_CASE_METHOD(
+    Rig, "consumer: a bad heartbeat gets the error of its field and leaves nothing behind") {
   const auto rejection = [&](void (*change)(Beat&)) {
     Consumer consumer("a");
     change(consumer.request);
@@ -70,11 +72,13 @@ TEST_CASE_METHOD(Rig, "consumer: a bad heartbeat gets the error of its field and
   CHECK(rejection([](Beat& r) { r.subscribed_topic_names.reset(); }) == ErrorCode::invalid_request);
   CHECK(rejection([](Beat& r) { r.member_epoch = 5; }) == ErrorCode::group_id_not_found);
   CHECK(rejection([](Beat& r) { r.server_assignor = "form"; }) == ErrorCode::unsupported_assignor);
-  CHECK(rejection([](Beat& r) { r.subscribed_topic_regex = "("; }) == ErrorCode::invalid_regular_expression);
+  CHECK(rejection([](Beat& r) { r.subscribed_topic_regex = "("; }) ==
+        ErrorCode::invalid_regular_expression);
   CHECK(memory.bytes_used == 0);
 }
 
-TEST_CASE_METHOD(Rig, "consumer: a member for which there is no space is refused, and the others go on") {
+TEST_CASE_METHOD(
+    Rig, "consumer: a member for which there is no space is refused, and the others go on") {
   add_partitions("large", 1000);
   Consumer a("a");
   a.beat(*this);
@@ -98,7 +102,9 @@ TEST_CASE_METHOD(Rig, "consumer: a static member's partitions wait for its succe
   CHECK(zombie.beat(*this) == ErrorCode::fenced_instance_id);
 }
 
-TEST_CASE_METHOD(Rig, "consumer: a pattern matches whole names, follows the topics, and takes several heartbeats if it is dear") {
+TEST_CASE_METHOD(Rig,
+                 "consumer: a pattern matches whole names, follows the topics, and takes several "
+                 "heartbeats if it is dear") {
   Consumer a("a", {}, {});
   a.request.subscribed_topic_regex = "t|x{200}[0-9]{1,900}";
   add_partitions("tt", 1);
@@ -113,14 +119,22 @@ TEST_CASE_METHOD(Rig, "consumer: a pattern matches whole names, follows the topi
 }
 
 TEST_CASE_METHOD(Rig, "consumer: a group's own settings go before the broker's") {
-  image.apply(metadata::ConfigRecord{metadata::ConfigScope::group, "g", "consumer.session.timeout.ms", "2000"}).value();
-  image.apply(metadata::ConfigRecord{metadata::ConfigScope::group, "g", "consumer.heartbeat.interval.ms", "300"}).value();
+  image
+      .apply(metadata::ConfigRecord{metadata::ConfigScope::group, "g",
+                                    "consumer.session.timeout.ms", "2000"})
+      .value();
+  image
+      .apply(metadata::ConfigRecord{metadata::ConfigScope::group, "g",
+                                    "consumer.heartbeat.interval.ms", "300"})
+      .value();
   CHECK(beat(Consumer("a").request).heartbeat_interval_ms == 300);
   pass(3s);
   CHECK(state() == "consumer Empty");
 }
 
-TEST_CASE_METHOD(Rig, "consumer: a group of 100 settles within two heartbeat intervals after a member has left") {
+TEST_CASE_METHOD(
+    Rig,
+    "consumer: a group of 100 settles within two heartbeat intervals after a member has left") {
   add_partitions("t", 300);
   config.group_consumer_assignors = GENERATE("uniform", "range");
   std::vector<Consumer> members;
@@ -141,7 +155,9 @@ TEST_CASE_METHOD(Rig, "consumer: a group of 100 settles within two heartbeat int
   CHECK(state() == "consumer Stable");
 }
 
-TEST_CASE_METHOD(Rig, "consumer: members that join a large group at once share one assignment, and are asked back for it") {
+TEST_CASE_METHOD(Rig,
+                 "consumer: members that join a large group at once share one assignment, and are "
+                 "asked back for it") {
   add_partitions("t", 2996);
   Consumer a("a");
   a.beat(*this);
@@ -156,7 +172,8 @@ TEST_CASE_METHOD(Rig, "consumer: members that join a large group at once share o
   CHECK(a.owned().size() == 1000);
 }
 
-TEST_CASE_METHOD(Rig, "migration: a live group changes its protocol and back, and generations only grow") {
+TEST_CASE_METHOD(
+    Rig, "migration: a live group changes its protocol and back, and generations only grow") {
   const auto [a, b] = classic_pair();
   leave(b);
   join(join_request(a));

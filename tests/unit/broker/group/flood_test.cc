@@ -12,13 +12,15 @@ struct FloodedRig : Rig {
     log.clear();
     request();
     std::size_t bytes = 0;
-    for (const Logged& logged : log) bytes += logged.record.key.size() + (logged.record.value ? logged.record.value->size() : 0);
+    for (const Logged& logged : log)
+      bytes += logged.record.key.size() + (logged.record.value ? logged.record.value->size() : 0);
     return bytes;
   }
 
   static Names long_names(std::size_t count) {
     Names names;
-    while (names.size() < count) names.push_back(std::to_string(names.size()) + std::string(240, 'n'));
+    while (names.size() < count)
+      names.push_back(std::to_string(names.size()) + std::string(240, 'n'));
     return names;
   }
 };
@@ -27,9 +29,12 @@ constexpr std::size_t mebibyte = 1 << 20;
 
 }  // namespace
 
-TEST_CASE_METHOD(FloodedRig, "flood: a classic group that a static member's return writes again has a mebibyte at most") {
+TEST_CASE_METHOD(
+    FloodedRig,
+    "flood: a classic group that a static member's return writes again has a mebibyte at most") {
   const auto [a, b] = classic_pair("one", "two");
-  CHECK(joined(join(join_request(a, "one", long_names(4400)))).error_code == ErrorCode::group_max_size_reached);
+  CHECK(joined(join(join_request(a, "one", long_names(4400)))).error_code ==
+        ErrorCode::group_max_size_reached);
   const auto rebalance = [&, leader = a, other = b](int generation, std::size_t partitions) {
     join(join_request(leader, "one", long_names(2000)));
     join(join_request(other, "two"));
@@ -45,7 +50,8 @@ TEST_CASE_METHOD(FloodedRig, "flood: a classic group that a static member's retu
   CHECK(waits(join(join_request(a, "one", long_names(4400)))));
 }
 
-TEST_CASE_METHOD(FloodedRig, "flood: a member or a pattern whose record would exceed a mebibyte is refused") {
+TEST_CASE_METHOD(FloodedRig,
+                 "flood: a member or a pattern whose record would exceed a mebibyte is refused") {
   CHECK(Consumer("a", {}, long_names(4000)).beat(*this) == ErrorCode::none);
   CHECK(Consumer("b", {}, long_names(4400)).beat(*this) == ErrorCode::group_max_size_reached);
 
@@ -58,19 +64,26 @@ TEST_CASE_METHOD(FloodedRig, "flood: a member or a pattern whose record would ex
   CHECK(bytes_written_by(beat_for_long) < mebibyte / 8);
 }
 
-TEST_CASE_METHOD(FloodedRig, "flood: a heartbeat that changes all targets cannot write a long id for each of many members") {
+TEST_CASE_METHOD(
+    FloodedRig,
+    "flood: a heartbeat that changes all targets cannot write a long id for each of many members") {
   add_partitions("wide", 200);
   int admitted = 0;
   for (int i = 0; i < 100; ++i) {
-    if (Consumer(std::to_string(i) + std::string(30'000, 'm'), {}, {"wide"}).beat(*this) == ErrorCode::none) ++admitted;
+    if (Consumer(std::to_string(i) + std::string(30'000, 'm'), {}, {"wide"}).beat(*this) ==
+        ErrorCode::none)
+      ++admitted;
   }
   CHECK(admitted == 17);
-  const std::size_t written = bytes_written_by([&] { Consumer("short", {}, {"wide"}).beat(*this); });
+  const std::size_t written =
+      bytes_written_by([&] { Consumer("short", {}, {"wide"}).beat(*this); });
   CHECK(written > mebibyte / 4);
   CHECK(written <= mebibyte);
 }
 
-TEST_CASE_METHOD(FloodedRig, "flood: a group is not converted to the other protocol if that would write more than a mebibyte") {
+TEST_CASE_METHOD(FloodedRig,
+                 "flood: a group is not converted to the other protocol if that would write more "
+                 "than a mebibyte") {
   const auto join_large = [&] { return joined(join(join_request("", {}, long_names(1300)))); };
   SECTION("to KIP-848") {
     const std::string id = joined(join(join_request("", {}, long_names(3000)))).member_id;
@@ -87,7 +100,9 @@ TEST_CASE_METHOD(FloodedRig, "flood: a group is not converted to the other proto
   }
 }
 
-TEST_CASE_METHOD(FloodedRig, "flood: large groups leave space for ordinary ones, also under the next coordinator") {
+TEST_CASE_METHOD(
+    FloodedRig,
+    "flood: large groups leave space for ordinary ones, also under the next coordinator") {
   memory.bytes_max = 16 * mebibyte;
   std::function<ErrorCode(const std::string&)> make;
   SECTION("offsets") {
@@ -109,12 +124,14 @@ TEST_CASE_METHOD(FloodedRig, "flood: large groups leave space for ordinary ones,
     };
   }
   int refused = 0;
-  for (int i = 0; i < 300; ++i) refused += make(std::to_string(i) + std::string(32'000, 'g')) == ErrorCode::none ? 0 : 1;
+  for (int i = 0; i < 300; ++i)
+    refused += make(std::to_string(i) + std::string(32'000, 'g')) == ErrorCode::none ? 0 : 1;
   CHECK(refused > 100);
   CHECK(memory.bytes_used < memory.bytes_max / 8 * 5);
   machine.reset();
   machine = std::make_unique<GroupMachine>(config, memory);
-  for (const Logged& logged : log) machine->replay({logged.record.key, logged.record.value}).value();
+  for (const Logged& logged : log)
+    machine->replay({logged.record.key, logged.record.value}).value();
   step([&](Step& taken) { machine->loaded(taken); });
   const auto [a, b] = classic_pair();
   CHECK(commit({a, 2}) == ErrorCode::none);

@@ -13,7 +13,8 @@ TEST_CASE_METHOD(Rig, "offsets: a bad commit gets the error of its field and mak
   CHECK(state() == "none");
 }
 
-TEST_CASE_METHOD(Rig, "offsets: those of a transaction count from its commit, unless a later record has come") {
+TEST_CASE_METHOD(
+    Rig, "offsets: those of a transaction count from its commit, unless a later record has come") {
   commit({}, 1);
   commit({.producer_id = 7}, 2);
   fail_over();
@@ -38,7 +39,8 @@ TEST_CASE_METHOD(Rig, "offsets: those of a transaction count from its commit, un
   CHECK(offset({"t", 0}, true) == expected);
 }
 
-TEST_CASE_METHOD(Rig, "offsets: a topic that is created again does not inherit them, also across a failover") {
+TEST_CASE_METHOD(
+    Rig, "offsets: a topic that is created again does not inherit them, also across a failover") {
   commit({}, 5);
   delete_topic("t");
   add_partitions("t", 4);
@@ -50,7 +52,9 @@ TEST_CASE_METHOD(Rig, "offsets: a topic that is created again does not inherit t
   CHECK(offset({"t", 1}) == 6);
 }
 
-TEST_CASE_METHOD(Rig, "offsets: they expire when no member subscribes, counted from when a classic group became empty") {
+TEST_CASE_METHOD(Rig,
+                 "offsets: they expire when no member subscribes, counted from when a classic "
+                 "group became empty") {
   config.offsets_retention_minutes = 30;
   add_partitions("u", 1);
   const auto [a, b] = classic_pair();
@@ -91,7 +95,8 @@ TEST_CASE_METHOD(Rig, "offsets: a small commit cannot write a long group id a th
   const int count = GENERATE(32, 33);
   add_partitions("wide", count);
   protocol::OffsetCommitRequest request{std::string(32'000, 'g'), -1, "", {}, -1, {{"wide", {}}}};
-  for (int index = 0; index < count; ++index) request.topics[0].partitions.push_back({index, 1, -1, ""});
+  for (int index = 0; index < count; ++index)
+    request.topics[0].partitions.push_back({index, 1, -1, ""});
   const auto response = step([&](Step& taken) { return machine->commit(taken, request, 9); });
   CHECK(response.topics.at(0).partitions.at(0).error_code ==
         (count == 32 ? ErrorCode::none : ErrorCode::invalid_commit_offset_size));
@@ -125,12 +130,14 @@ TEST_CASE_METHOD(Rig, "groups: a list is filtered by whole names of states and t
   CHECK(count({}, {"consumer"}) == 0);
 }
 
-TEST_CASE_METHOD(Rig, "records: an offset has Kafka's key 1 and value 3, and the topic's id beside them") {
+TEST_CASE_METHOD(
+    Rig, "records: an offset has Kafka's key 1 and value 3, and the topic's id beside them") {
   pass(9ms);
   commit({.metadata = "m"}, 5, {"t", 2});
   const auto& [key, value, header] = log.at(0).record;
   CHECK(key == Blob{0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 2});
-  CHECK(*value == Blob{0, 3, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 7, 0, 1, 'm', 0, 0, 0, 0, 0, 0, 0, 9});
+  CHECK(*value ==
+        Blob{0, 3, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 7, 0, 1, 'm', 0, 0, 0, 0, 0, 0, 0, 9});
   CHECK(as_text(header) == as_text(image.topic("t")->id.bytes));
 }
 

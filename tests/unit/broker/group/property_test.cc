@@ -13,7 +13,8 @@ class Storm : public Rig {
     random = RandomStream(seed);
     add_partitions("u", 3);
     if (seed % 4 == 0) memory.bytes_max = 8000;
-    for (std::uint64_t i = 0; i < seed % 5; ++i) modern_.emplace_back(std::to_string(i), instance());
+    for (std::uint64_t i = 0; i < seed % 5; ++i)
+      modern_.emplace_back(std::to_string(i), instance());
     for (Classic& member : classic_) member.instance = instance();
   }
 
@@ -55,8 +56,9 @@ class Storm : public Rig {
   }
 
   bool any_waits() const {
-    return std::ranges::any_of(classic_,
-                               [&](const Classic& member) { return member.joining != no_request && waits(member.joining); });
+    return std::ranges::any_of(classic_, [&](const Classic& member) {
+      return member.joining != no_request && waits(member.joining);
+    });
   }
 
  private:
@@ -67,17 +69,22 @@ class Storm : public Rig {
     RequestId joining = no_request;
   };
 
-  InstanceId instance() { return random.chance({1, 2}) ? InstanceId() : std::to_string(random.below(3)); }
+  InstanceId instance() {
+    return random.chance({1, 2}) ? InstanceId() : std::to_string(random.below(3));
+  }
   Names topics() { return random.chance({2, 3}) ? Names{"t"} : Names{"u", "t"}; }
 
   void act_classic(Classic& member) {
     if (member.joining != no_request && !waits(member.joining)) {
       const auto response = joined(std::exchange(member.joining, no_request));
-      member.id =
-          response.error_code == ErrorCode::none || response.error_code == ErrorCode::member_id_required ? response.member_id : "";
+      member.id = response.error_code == ErrorCode::none ||
+                          response.error_code == ErrorCode::member_id_required
+                      ? response.member_id
+                      : "";
       member.generation = response.generation_id;
       std::map<std::string, std::vector<int>> shares;
-      for (const auto& other : response.members) shares[other.member_id] = {static_cast<int>(random.below(5))};
+      for (const auto& other : response.members)
+        shares[other.member_id] = {static_cast<int>(random.below(5))};
       if (random.chance({4, 5})) sync(member.id, member.generation, shares);
       return;
     }
@@ -88,7 +95,9 @@ class Storm : public Rig {
       default:
         if (heartbeat(member.id, member.generation, member.instance) == ErrorCode::none) break;
         auto request = join_request(member.id, member.instance, topics(), {member.generation % 4});
-        if (random.chance({1, 3})) request.protocols.insert(request.protocols.begin(), {"other", request.protocols[0].metadata});
+        if (random.chance({1, 3}))
+          request.protocols.insert(request.protocols.begin(),
+                                   {"other", request.protocols[0].metadata});
         if (random.chance({1, 6})) request.protocols.pop_back();
         member.joining = join(request, static_cast<codec::Version>(random.between(3, 9)));
     }
@@ -114,7 +123,9 @@ class Storm : public Rig {
 
 }  // namespace
 
-TEST_CASE("property: the state is the replay of the compacted log, a partition has one owner, and in the end nothing is left") {
+TEST_CASE(
+    "property: the state is the replay of the compacted log, a partition has one owner, and in the "
+    "end nothing is left") {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
     Storm storm(seed);

@@ -21,7 +21,10 @@ void Rig::pass(Duration time) {
 
 void Rig::add_partitions(const std::string& topic, int count) {
   if (image.topic(topic) == nullptr)
-    image.apply(metadata::TopicRecord{Uuid::of(random.next(), static_cast<std::uint64_t>(image.applied())), topic}).value();
+    image
+        .apply(metadata::TopicRecord{
+            Uuid::of(random.next(), static_cast<std::uint64_t>(image.applied())), topic})
+        .value();
   metadata::PartitionRecord partition;
   partition.topic_id = image.topic(topic)->id;
   partition.replicas = {1};
@@ -81,28 +84,33 @@ void Rig::fail_over() {
   checked_replay();
 }
 
-protocol::JoinGroupRequest Rig::join_request(const std::string& id, const InstanceId& instance, const Names& topics,
-                                             const std::vector<int>& owned) {
+protocol::JoinGroupRequest Rig::join_request(const std::string& id, const InstanceId& instance,
+                                             const Names& topics, const std::vector<int>& owned) {
   const Blob subscription = protocol::encode_subscription({3, topics, {}, {{"t", owned}}, -1, {}});
   return {"g", 10'000, 20'000, id, instance, "consumer", {{"range", subscription}}, {}};
 }
 
 RequestId Rig::join(const protocol::JoinGroupRequest& request, codec::Version version) {
   const RequestId request_id = machine->deferred().open();
-  step([&](Step& taken) { machine->join(taken, request, {"client", "host", version}, request_id); });
+  step(
+      [&](Step& taken) { machine->join(taken, request, {"client", "host", version}, request_id); });
   return request_id;
 }
 
-RequestId Rig::sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares) {
+RequestId Rig::sync(const std::string& id, int generation,
+                    const std::map<std::string, std::vector<int>>& shares) {
   protocol::SyncGroupRequest request{"g", generation, id, {}, {}, {}, {}};
   for (const auto& [member, partitions] : shares)
-    request.assignments.push_back({member, protocol::encode_assignment({3, {{"t", partitions}}, {}})});
+    request.assignments.push_back(
+        {member, protocol::encode_assignment({3, {{"t", partitions}}, {}})});
   const RequestId request_id = machine->deferred().open();
   step([&](Step& taken) { machine->sync(taken, request, request_id); });
   return request_id;
 }
 
-bool Rig::waits(RequestId request_id) const { return machine->deferred().response<std::monostate>(request_id) != nullptr; }
+bool Rig::waits(RequestId request_id) const {
+  return machine->deferred().response<std::monostate>(request_id) != nullptr;
+}
 
 protocol::JoinGroupResponse Rig::joined(RequestId request_id) const {
   REQUIRE(!waits(request_id));
@@ -116,19 +124,24 @@ protocol::SyncGroupResponse Rig::synced(RequestId request_id) const {
 
 std::vector<int> Rig::share(RequestId sync_request) const {
   REQUIRE(synced(sync_request).error_code == ErrorCode::none);
-  const auto topics = protocol::decode_assignment(synced(sync_request).assignment).value().assigned_partitions;
+  const auto topics =
+      protocol::decode_assignment(synced(sync_request).assignment).value().assigned_partitions;
   return topics.empty() ? std::vector<int>() : topics.front().partitions;
 }
 
 ErrorCode Rig::heartbeat(const std::string& id, int generation, const InstanceId& instance) {
-  return step([&](Step& taken) { return machine->heartbeat(taken, {"g", generation, id, instance}); });
+  return step(
+      [&](Step& taken) { return machine->heartbeat(taken, {"g", generation, id, instance}); });
 }
 
 ErrorCode Rig::leave(const std::string& id, const InstanceId& instance) {
-  return step([&](Step& taken) { return machine->leave(taken, {"g", "", {{id, instance, {}}}}, 5).members.at(0).error_code; });
+  return step([&](Step& taken) {
+    return machine->leave(taken, {"g", "", {{id, instance, {}}}}, 5).members.at(0).error_code;
+  });
 }
 
-std::pair<std::string, std::string> Rig::classic_pair(const InstanceId& first, const InstanceId& second) {
+std::pair<std::string, std::string> Rig::classic_pair(const InstanceId& first,
+                                                      const InstanceId& second) {
   const std::string a = joined(join(join_request("", first))).member_id;
   const RequestId later = join(join_request("", second));
   join(join_request(a, first));
@@ -143,7 +156,8 @@ protocol::ConsumerGroupHeartbeatResponse Rig::beat(const Beat& request) {
   const Client client{"client", "host", 1};
   if (const Outcome<> checked = check_heartbeat(request, client, config); !checked)
     return error_response<Response>(code_of(checked));
-  const Outcome<Response> response = step([&](Step& taken) { return machine->heartbeat(taken, request, client); });
+  const Outcome<Response> response =
+      step([&](Step& taken) { return machine->heartbeat(taken, request, client); });
   return response ? *response : error_response<Response>(response.error().code);
 }
 
@@ -155,23 +169,33 @@ ErrorCode Rig::commit(const Committer& by, std::int64_t offset, const TopicParti
           by.group, by.generation, by.id, {}, -1, {{topic, {{index, offset, 7, by.metadata}}}}};
       return machine->commit(taken, request, 9).topics.at(0).partitions.at(0).error_code;
     }
-    const protocol::TxnOffsetCommitRequest request{
-        "tx", by.group, by.producer_id, 0, by.generation, by.id, {}, {{topic, {{index, offset, 7, by.metadata}}}}};
+    const protocol::TxnOffsetCommitRequest request{"tx",
+                                                   by.group,
+                                                   by.producer_id,
+                                                   0,
+                                                   by.generation,
+                                                   by.id,
+                                                   {},
+                                                   {{topic, {{index, offset, 7, by.metadata}}}}};
     return machine->commit(taken, request, 5).topics.at(0).partitions.at(0).error_code;
   });
 }
 
 std::int64_t Rig::offset(const TopicPartition& partition, bool require_stable) {
-  const std::vector<protocol::OffsetFetchRequest::Topic> topics{{partition.topic, {partition.partition}}};
-  const auto response = step([&](Step& taken) { return machine->fetch(taken, {"g", {}, -1, topics}, require_stable); });
+  const std::vector<protocol::OffsetFetchRequest::Topic> topics{
+      {partition.topic, {partition.partition}}};
+  const auto response = step(
+      [&](Step& taken) { return machine->fetch(taken, {"g", {}, -1, topics}, require_stable); });
   const auto& found = response.topics.at(0).partitions.at(0);
   return found.error_code == ErrorCode::unstable_offset_commit ? unstable : found.committed_offset;
 }
 
 ErrorCode Rig::delete_offset(const TopicPartition& partition) {
-  const auto response =
-      step([&](Step& taken) { return machine->delete_offsets(taken, {"g", {{partition.topic, {{partition.partition}}}}}); });
-  return response.topics.empty() ? response.error_code : response.topics[0].partitions.at(0).error_code;
+  const auto response = step([&](Step& taken) {
+    return machine->delete_offsets(taken, {"g", {{partition.topic, {{partition.partition}}}}});
+  });
+  return response.topics.empty() ? response.error_code
+                                 : response.topics[0].partitions.at(0).error_code;
 }
 
 ErrorCode Rig::delete_group() {
@@ -185,13 +209,14 @@ std::string Rig::state() const {
 }
 
 Consumer::Consumer(const std::string& id, const InstanceId& instance, const Names& topics)
-    : request{"g", id, 0, instance, {}, 20'000, topics, {}, {}, std::vector<Beat::TopicPartitions>()} {}
+    : request{"g",    id,     0,  instance, {},
+              20'000, topics, {}, {},       std::vector<Beat::TopicPartitions>()} {}
 
 ErrorCode Consumer::beat(Rig& rig) {
   const auto response = rig.beat(request);
   request.member_epoch = response.member_epoch;
-  request.topic_partitions =
-      by_topic<Beat::TopicPartitions>(response.assignment ? partitions_in(response.assignment->topic_partitions) : Partitions());
+  request.topic_partitions = by_topic<Beat::TopicPartitions>(
+      response.assignment ? partitions_in(response.assignment->topic_partitions) : Partitions());
   return response.error_code;
 }
 

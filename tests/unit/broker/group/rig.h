@@ -60,11 +60,15 @@ struct Rig {
   std::unique_ptr<GroupMachine> checked_replay();
 
   /// Returns a request with a session timeout of 10 s and a rebalance timeout of 20 s.
-  static protocol::JoinGroupRequest join_request(const std::string& id = "", const InstanceId& instance = {},
-                                                 const Names& topics = {"t"}, const std::vector<int>& owned = {});
-  RequestId join(const protocol::JoinGroupRequest& request = join_request(), codec::Version version = 3);
+  static protocol::JoinGroupRequest join_request(const std::string& id = "",
+                                                 const InstanceId& instance = {},
+                                                 const Names& topics = {"t"},
+                                                 const std::vector<int>& owned = {});
+  RequestId join(const protocol::JoinGroupRequest& request = join_request(),
+                 codec::Version version = 3);
   /// `shares` gives each member's partitions of "t".
-  RequestId sync(const std::string& id, int generation, const std::map<std::string, std::vector<int>>& shares = {});
+  RequestId sync(const std::string& id, int generation,
+                 const std::map<std::string, std::vector<int>>& shares = {});
   bool waits(RequestId request_id) const;
   protocol::JoinGroupResponse joined(RequestId request_id) const;
   protocol::SyncGroupResponse synced(RequestId request_id) const;
@@ -73,7 +77,8 @@ struct Rig {
   ErrorCode leave(const std::string& id, const InstanceId& instance = {});
   /// Creates a stable classic group in generation 2, and returns the member ids. The first member
   /// is the leader and owns partitions 0 and 1.
-  std::pair<std::string, std::string> classic_pair(const InstanceId& first = {}, const InstanceId& second = {});
+  std::pair<std::string, std::string> classic_pair(const InstanceId& first = {},
+                                                   const InstanceId& second = {});
 
   protocol::ConsumerGroupHeartbeatResponse beat(const Beat& request);
 
@@ -84,7 +89,8 @@ struct Rig {
     std::string group = "g";
     std::string metadata = {};
   };
-  ErrorCode commit(const Committer& by, std::int64_t offset = 1, const TopicPartition& partition = {"t", 0});
+  ErrorCode commit(const Committer& by, std::int64_t offset = 1,
+                   const TopicPartition& partition = {"t", 0});
   static constexpr std::int64_t unstable = -2;
   std::int64_t offset(const TopicPartition& partition = {"t", 0}, bool require_stable = false);
   ErrorCode delete_offset(const TopicPartition& partition);
@@ -95,7 +101,8 @@ struct Rig {
 
 /// A KIP-848 client that follows the coordinator's instructions at once.
 struct Consumer {
-  explicit Consumer(const std::string& id, const InstanceId& instance = {}, const Names& topics = {"t"});
+  explicit Consumer(const std::string& id, const InstanceId& instance = {},
+                    const Names& topics = {"t"});
   ErrorCode beat(Rig& rig);
   ErrorCode leave(Rig& rig, int epoch = leaving_epoch);
   Partitions owned() const { return partitions_in(*request.topic_partitions); }

@@ -15,7 +15,9 @@ TEST_CASE_METHOD(LogFixture, "log: a new log is empty, and its offsets start at 
   CHECK(read(1).error() == Errc::invalid_argument);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: an append gets the next offsets and the leader's epoch, stamped into the received bytes") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: an append gets the next offsets and the leader's epoch, stamped into the "
+                 "received bytes") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch(3)).has_value());
   const Slice batch = make_batch(2);
@@ -61,7 +63,8 @@ TEST_CASE_METHOD(LogFixture, "log: batches that arrive during a sync share the n
   CHECK(disk.syncs - before == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a batch written while a sync runs is not durable when that sync ends") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: a batch written while a sync runs is not durable when that sync ends") {
   REQUIRE(lead(0).has_value());
   disk.syncs_pass.reset();
   in_fiber([&] { REQUIRE(append(make_batch()).has_value()); });
@@ -73,7 +76,9 @@ TEST_CASE_METHOD(LogFixture, "log: a batch written while a sync runs is not dura
   CHECK(durable_ends == std::vector<std::int64_t>{1, 2});
 }
 
-TEST_CASE_METHOD(LogFixture, "log: with flush.messages above one the page cache is enough, and a sync follows only after that many records") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: with flush.messages above one the page cache is enough, and a sync follows "
+                 "only after that many records") {
   config.flush_messages = 10;
   REQUIRE(lead(0).has_value());
   const int before = disk.syncs;
@@ -86,12 +91,15 @@ TEST_CASE_METHOD(LogFixture, "log: with flush.messages above one the page cache 
   CHECK(log->durable_end() == 10);
   in_fiber([&] {
     const Result<AppendInfo> info = append(make_batch());
-    REQUIRE(log->wait_durable(info->ticket, no_deadline).has_value());  // this wait starts a sync at once
+    // this wait starts a sync at once
+    REQUIRE(log->wait_durable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->durable_end() == 11);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: with the page cache alone, what is written is synced all the same when a checkpoint is due") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: with the page cache alone, what is written is synced all the same when a "
+                 "checkpoint is due") {
   config.flush_messages = INT64_MAX;  // as Kafka has it
   config.checkpoint_bytes = 5 * 81;
   REQUIRE(lead(0).has_value());
@@ -106,13 +114,15 @@ TEST_CASE_METHOD(LogFixture, "log: with the page cache alone, what is written is
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "log: a read gives whole batches from the one that holds the offset, from memory and from the disk alike") {
+                 "log: a read gives whole batches from the one that holds the offset, from memory "
+                 "and from the disk alike") {
   config.segment_bytes = 1000;
   config.index_interval_bytes = GENERATE(0, 300, 100000);
   config.tail_cache_bytes = GENERATE(0, 500, 1 << 20);
   const std::size_t max_bytes = GENERATE(1u, 200u, 10000u);
   REQUIRE(open().has_value());
-  for (int i = 0; i < 40; ++i) REQUIRE(append_stable(make_batch(3, 20 + static_cast<std::size_t>(i) * 3)).has_value());
+  for (int i = 0; i < 40; ++i)
+    REQUIRE(append_stable(make_batch(3, 20 + static_cast<std::size_t>(i) * 3)).has_value());
   CHECK(log->segment_count() > 3);
   for (std::int64_t offset = 0; offset < 120; ++offset) {
     const Result<ReadResult> result = read(offset, {INT64_MAX, max_bytes, true});
@@ -127,7 +137,9 @@ TEST_CASE_METHOD(LogFixture,
   CHECK(offsets_from(0, max_bytes) == expected);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a read stops at the upper bound, and gives nothing rather than a batch that is too large") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: a read stops at the upper bound, and gives nothing rather than a batch that "
+                 "is too large") {
   config.tail_cache_bytes = GENERATE(0, 1 << 20);
   REQUIRE(open().has_value());
   for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch(2)).has_value());
@@ -150,7 +162,9 @@ TEST_CASE_METHOD(LogFixture, "log: a read without space for a byte costs the dis
   CHECK(read(0, {1, 0, true})->next_offset == 1);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a read at an offset inside a batch returns nothing without space, and the batch with space") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: a read at an offset inside a batch returns nothing without space, and the "
+                 "batch with space") {
   config.tail_cache_bytes = 0;
   REQUIRE(open().has_value());
   for (int i = 0; i < 2; ++i) REQUIRE(append_stable(make_batch(3)).has_value());
@@ -215,23 +229,29 @@ TEST_CASE_METHOD(LogFixture, "log: a follower's append must go on where the log 
   CHECK(log->append_as_follower(first).error() == Errc::malformed);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: a follower takes nothing that was damaged on its way, and no epoch below one that it has") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: a follower takes nothing that was damaged on its way, and no epoch below "
+                 "one that it has") {
   REQUIRE(open().has_value());
   const Slice first = make_batch();
   const Slice second = make_batch();
   protocol::BatchView::parse(first)->stamp(0, 2);
   protocol::BatchView::parse(second)->stamp(1, 1);
-  CHECK(log->append_as_follower(concatenate(std::vector<Slice>{first, second})).error() == Errc::malformed);
+  CHECK(log->append_as_follower(concatenate(std::vector<Slice>{first, second})).error() ==
+        Errc::malformed);
   protocol::BatchView::parse(second)->stamp(1, 2);
   second.part(0, second.size()).writable()[70] ^= 1;
-  CHECK(log->append_as_follower(concatenate(std::vector<Slice>{first, second})).error() == Errc::corrupt);
+  CHECK(log->append_as_follower(concatenate(std::vector<Slice>{first, second})).error() ==
+        Errc::corrupt);
   CHECK(log->log_end() == 0);
   in_fiber([&] { REQUIRE(log->append_as_follower(first).has_value()); });
   protocol::BatchView::parse(second)->stamp(1, 1);
   CHECK(log->append_as_follower(second).error() == Errc::malformed);
 }
 
-TEST_CASE_METHOD(LogFixture, "log: an epoch that it led without a batch does not keep it from following an older leader's log") {
+TEST_CASE_METHOD(LogFixture,
+                 "log: an epoch that it led without a batch does not keep it from following an "
+                 "older leader's log") {
   REQUIRE(open().has_value());
   const Slice older = make_batch(2);
   protocol::BatchView::parse(older)->stamp(0, 1);
@@ -242,7 +262,8 @@ TEST_CASE_METHOD(LogFixture, "log: an epoch that it led without a batch does not
     REQUIRE(log->wait_acknowledgeable(info->ticket, no_deadline).has_value());
   });
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
-  // The checkpoint still names epoch 3, at offset 0: it must not claim the batch when the log is read again.
+  // The checkpoint still names epoch 3, at offset 0: it must not claim the batch when the log is
+  // read again.
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}});
 }

@@ -76,7 +76,8 @@ TEST_CASE("compaction: the last record of a key keeps its offset, timestamp, hea
   }
 }
 
-TEST_CASE_METHOD(FilteredLog, "compaction: a tombstone stays for delete.retention.ms from its first pass on") {
+TEST_CASE_METHOD(FilteredLog,
+                 "compaction: a tombstone stays for delete.retention.ms from its first pass on") {
   add(keyed_batch("a=1"));
   add(keyed_batch("a b=1"));
   CHECK(pass(5000) == "1:a 2:b=1");
@@ -95,7 +96,9 @@ TEST_CASE_METHOD(FilteredLog, "compaction: a tombstone stays for delete.retentio
   }
 }
 
-TEST_CASE_METHOD(FilteredLog, "compaction: aborted records supersede nothing, and markers outlive their records") {
+TEST_CASE_METHOD(
+    FilteredLog,
+    "compaction: aborted records supersede nothing, and markers outlive their records") {
   transaction("a=1", true);
   transaction("a=2", false);
   CHECK(pass(0) == "0:a=1 1:marker 3:marker");
@@ -110,7 +113,8 @@ TEST_CASE_METHOD(FilteredLog, "compaction: aborted records supersede nothing, an
 }
 
 TEST_CASE_METHOD(FilteredLog, "compaction: a copy of the log has the same producer state") {
-  for (std::int32_t i = 0; i < 7; ++i) add(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = i}));
+  for (std::int32_t i = 0; i < 7; ++i)
+    add(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = i}));
   add(keyed_batch("a=2"));
   CHECK(pass() == "7:a=2");
   CHECK(compaction::is_filler(batches[1]));
@@ -126,17 +130,22 @@ TEST_CASE_METHOD(FilteredLog, "compaction: a map for one key gets through a batc
   CHECK(pass(9000) == "2:a 3:b=2");
 }
 
-TEST_CASE("compaction: fillers are joined within a leader epoch, and the mark of a purge does not spread forward") {
+TEST_CASE(
+    "compaction: fillers are joined within a leader epoch, and the mark of a purge does not spread "
+    "forward") {
   using compaction::filler;
   CHECK(compaction::joined(filler(0, 5, 1, false), filler(5, 9, 1, true))->is_purged());
   CHECK(!compaction::joined(filler(0, 5, 1, true), filler(5, 9, 1, false)));
   CHECK(!compaction::joined(filler(0, 5, 1, false), filler(5, 9, 2, false)));
-  CHECK(!compaction::joined(filler(0, 5, 1, false), filler(5, std::int64_t{INT32_MAX} + 1, 1, false)));
+  CHECK(!compaction::joined(filler(0, 5, 1, false),
+                            filler(5, std::int64_t{INT32_MAX} + 1, 1, false)));
 }
 
-TEST_CASE("compaction: a pass is due by ratio, lag or horizon, and stops at what is young or unstable") {
+TEST_CASE(
+    "compaction: a pass is due by ratio, lag or horizon, and stops at what is young or unstable") {
   using compaction::Reason;
-  const std::vector<compaction::SegmentFacts> closed{{10, 200, 1000}, {20, 100, 2000}, {30, 100, 3000}};
+  const std::vector<compaction::SegmentFacts> closed{
+      {10, 200, 1000}, {20, 100, 2000}, {30, 100, 3000}};
   compaction::LogFacts log{.closed = closed, .stable_end = 30, .clean_end = 10, .reach = 10};
   CHECK(plan_pass(log, {}, {4000}).reason == Reason::dirty_ratio);
   CHECK(plan_pass(log, {.lag_ms_min = 1500}, {4000}).end == 20);
@@ -160,13 +169,14 @@ TEST_CASE("compaction: of segment files that share offsets the newest counts") {
   CHECK(take_replaced(names).size() == 3);
   CHECK(names == std::vector<SegmentName>{{0}, {10, 30, 2}, {30}});
   for (const SegmentName& name : names) CHECK(SegmentName::parse(name.text()) == name);
-  for (const char* text :
-       {"", "5.log", "00000000000000000005.5.1.log", "00000000000000000005.6.log", "00000000000000000005.log.tmp"}) {
+  for (const char* text : {"", "5.log", "00000000000000000005.5.1.log",
+                           "00000000000000000005.6.log", "00000000000000000005.log.tmp"}) {
     CHECK(!SegmentName::parse(text));
   }
 }
 
-TEST_CASE_METHOD(FilteredLog, "compaction: the last record below the last stable offset stays, whatever it is") {
+TEST_CASE_METHOD(FilteredLog,
+                 "compaction: the last record below the last stable offset stays, whatever it is") {
   add(keyed_batch("a=1"));
   std::string last;
   SECTION("a tombstone") {

@@ -29,10 +29,12 @@ struct CompactedLog : LogFixture {
     REQUIRE(append_stable(keyed_batch(records, {}, timestamp).bytes()).has_value());
   }
   void fill() {
-    for (int i = 0; i < 14; ++i) write("a=" + std::to_string(i) + " k" + std::to_string(i % 9) + (i > 10 ? "" : "=1"));
+    for (int i = 0; i < 14; ++i)
+      write("a=" + std::to_string(i) + " k" + std::to_string(i % 9) + (i > 10 ? "" : "=1"));
   }
   Compactor compactor() {
-    return Compactor(*log, {[this] { return log->last_stable_offset(log->log_end()); }, [] { return true; }});
+    return Compactor(
+        *log, {[this] { return log->last_stable_offset(log->log_end()); }, [] { return true; }});
   }
   Result<> compact() {
     log->close_active_segment();
@@ -43,9 +45,11 @@ struct CompactedLog : LogFixture {
   }
   std::vector<protocol::BatchView> batches() {
     std::vector<protocol::BatchView> all;
-    for (std::int64_t offset = log->log_start(); offset < log->log_end(); offset = all.back().next_offset()) {
+    for (std::int64_t offset = log->log_start(); offset < log->log_end();
+         offset = all.back().next_offset()) {
       const ReadResult found = read(offset).value();
-      for (const Slice& bytes : found.batches) all.push_back(protocol::BatchView::parse(bytes).value());
+      for (const Slice& bytes : found.batches)
+        all.push_back(protocol::BatchView::parse(bytes).value());
     }
     return all;
   }
@@ -61,14 +65,16 @@ struct CompactedLog : LogFixture {
   Table table() {
     Table made;
     for (const protocol::BatchView& batch : batches()) {
-      const bool aborted = log->producers().transactions().aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+      const bool aborted = log->producers().transactions().aborted_at(
+                               batch.producer_id(), batch.last_offset()) != nullptr;
       if (!batch.is_control() && !aborted) apply(made, batch);
     }
     return made;
   }
   std::uint64_t segment_file_bytes() {
     std::uint64_t bytes = 0;
-    for (const std::string& path : disk.paths()) bytes += path.find(".log") == path.npos ? 0 : disk.bytes_of(path).size();
+    for (const std::string& path : disk.paths())
+      bytes += path.find(".log") == path.npos ? 0 : disk.bytes_of(path).size();
     return bytes;
   }
   void restart(bool power_loss) {
@@ -81,7 +87,9 @@ struct CompactedLog : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(CompactedLog, "compactor: segments are joined, their files go, and a restart knows what is clean") {
+TEST_CASE_METHOD(
+    CompactedLog,
+    "compactor: segments are joined, their files go, and a restart knows what is clean") {
   for (int i = 0; i < 30; ++i) write("a=" + std::to_string(i));
   REQUIRE(compact().has_value());
   CHECK(shown(batches()) == "29:a=29");
@@ -95,7 +103,8 @@ TEST_CASE_METHOD(CompactedLog, "compactor: segments are joined, their files go, 
   CHECK(shown(batches()) == "29:a=29 30:b=1");
 }
 
-TEST_CASE("compactor: whichever call of the disk fails, or is the last before a crash, the table stays") {
+TEST_CASE(
+    "compactor: whichever call of the disk fails, or is the last before a crash, the table stays") {
   enum Then { goes_on, killed, power_loss };
   for (const Then then : {goes_on, killed, power_loss}) {
     bool done = false;
@@ -115,12 +124,15 @@ TEST_CASE("compactor: whichever call of the disk fails, or is the last before a 
       REQUIRE(node.compact().has_value());
       CHECK(node.segment_file_bytes() == node.log->size_bytes());
       node.restart(true);
-      REQUIRE(shown(node.batches()) == "11:k5=1 13:k6=1 15:k7=1 17:k8=1 19:k0=1 21:k1=1 26:a=13 27:k4");
+      REQUIRE(shown(node.batches()) ==
+              "11:k5=1 13:k6=1 15:k7=1 17:k8=1 19:k0=1 21:k1=1 26:a=13 27:k4");
     }
   }
 }
 
-TEST_CASE("compactor: a compacted log is not truncated, and a crash while it starts over leaves all or nothing") {
+TEST_CASE(
+    "compactor: a compacted log is not truncated, and a crash while it starts over leaves all or "
+    "nothing") {
   bool done = false;
   for (int calls = 0; !done; ++calls) {
     CompactedLog node;
@@ -148,9 +160,12 @@ TEST_CASE_METHOD(CompactedLog, "compactor: a follower goes on in the middle of a
   CHECK(shown(follower.batches()) == "0:a=0 3:a=3");
 }
 
-TEST_CASE_METHOD(CompactedLog, "compactor: consumers and searches by time step over emptied batches") {
-  REQUIRE(
-      append_stable(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0}, 9000).bytes()).has_value());
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: consumers and searches by time step over emptied batches") {
+  REQUIRE(append_stable(
+              keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0}, 9000)
+                  .bytes())
+              .has_value());
   write("a=2", 8000);
   write("a=3", 2000);
   REQUIRE(compact().has_value());
@@ -161,10 +176,13 @@ TEST_CASE_METHOD(CompactedLog, "compactor: consumers and searches by time step o
   });
 }
 
-TEST_CASE_METHOD(CompactedLog, "compactor: a consumer gets no empty batch, however many follow each other") {
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: a consumer gets no empty batch, however many follow each other") {
   for (std::int64_t producer = 0; producer < 100; ++producer) {
-    const protocol::BatchOptions options{.producer_id = producer, .producer_epoch = 0, .base_sequence = 0};
-    REQUIRE(append_stable(keyed_batch(producer == 0 ? "first=1" : "a=1", options).bytes()).has_value());
+    const protocol::BatchOptions options{
+        .producer_id = producer, .producer_epoch = 0, .base_sequence = 0};
+    REQUIRE(
+        append_stable(keyed_batch(producer == 0 ? "first=1" : "a=1", options).bytes()).has_value());
   }
   write("a=2");
   REQUIRE(compact().has_value());
@@ -174,7 +192,8 @@ TEST_CASE_METHOD(CompactedLog, "compactor: a consumer gets no empty batch, howev
       std::vector<protocol::BatchView> got;
       for (std::int64_t offset = 0; offset < 101; offset = got.back().next_offset()) {
         const ReadResult found = log->read_records(offset, {101, max_bytes}).value();
-        for (const Slice& bytes : found.batches) got.push_back(protocol::BatchView::parse(bytes).value());
+        for (const Slice& bytes : found.batches)
+          got.push_back(protocol::BatchView::parse(bytes).value());
       }
       CHECK(got.size() == 2);
       CHECK(shown(got) == "0:first=1 100:a=2");
@@ -185,7 +204,9 @@ TEST_CASE_METHOD(CompactedLog, "compactor: a consumer gets no empty batch, howev
   });
 }
 
-TEST_CASE_METHOD(CompactedLog, "compactor: a tombstone at the end of the log stays until a record follows, and causes no pass") {
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: a tombstone at the end of the log stays until a record follows, and "
+                 "causes no pass") {
   write("a=1");
   write("b=1");
   write("b");
@@ -198,7 +219,8 @@ TEST_CASE_METHOD(CompactedLog, "compactor: a tombstone at the end of the log sta
   CHECK(shown(batches()) == "0:a=1 3:c=1");
 }
 
-TEST_CASE_METHOD(CompactedLog, "compactor: damage ends the pass, and is reported instead of being copied") {
+TEST_CASE_METHOD(CompactedLog,
+                 "compactor: damage ends the pass, and is reported instead of being copied") {
   fill();
   restart(false);
   disk.bytes_of(first_segment)[70] ^= 1;
@@ -230,7 +252,9 @@ TEST_CASE_METHOD(CompactedLog, "compactor: retention applies only if the policy 
   CHECK(log->log_start() == 28);
 }
 
-TEST_CASE("compactor: random writes, transactions, failing passes and crashes end with exactly the committed table") {
+TEST_CASE(
+    "compactor: random writes, transactions, failing passes and crashes end with exactly the "
+    "committed table") {
   for (std::uint64_t seed = 1; seed <= 25; ++seed) {
     CAPTURE(seed);
     RandomStream random = RandomSource(seed).stream("test");
@@ -245,15 +269,17 @@ TEST_CASE("compactor: random writes, transactions, failing passes and crashes en
       }
       const std::int64_t producer = random.between(-1, 1);
       const bool commit = producer < 0 || random.chance({1, 2});
-      const protocol::BatchView batch =
-          keyed_batch(records, {.producer_id = producer, .producer_epoch = 0, .transactional = producer >= 0});
+      const protocol::BatchView batch = keyed_batch(
+          records, {.producer_id = producer, .producer_epoch = 0, .transactional = producer >= 0});
       REQUIRE(node.append_stable(batch.bytes()).has_value());
       node.disk.calls_left = static_cast<int>(random.below(150));
       if (random.chance({1, 3})) static_cast<void>(node.compact());
       node.disk.calls_left.reset();
       if (random.chance({1, 8})) node.restart(step % 2 == 0);
       if (producer >= 0)
-        REQUIRE(node.append_stable(protocol::marker_batch(producer, 0, {.commit = commit}, 0).bytes()).has_value());
+        REQUIRE(
+            node.append_stable(protocol::marker_batch(producer, 0, {.commit = commit}, 0).bytes())
+                .has_value());
       if (commit) CompactedLog::apply(committed, batch);
       node.pass(30ms);
       REQUIRE(node.table() == committed);
@@ -267,7 +293,8 @@ TEST_CASE("compactor: random writes, transactions, failing passes and crashes en
     node.pass(1s);
     REQUIRE(node.compact().has_value());
     std::int64_t records = 0;
-    for (const protocol::BatchView& batch : node.batches()) records += batch.is_control() ? 0 : batch.count();
+    for (const protocol::BatchView& batch : node.batches())
+      records += batch.is_control() ? 0 : batch.count();
     CHECK(records == std::ssize(committed));
     CHECK(node.table() == committed);
     CHECK(node.log->producers().transactions().aborted_count() == 0);

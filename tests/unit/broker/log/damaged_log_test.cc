@@ -29,7 +29,8 @@ struct RefusedLog : LogFixture {
   }
 
   /// Calls `work` with the scan result of the segment that caused the log to be rejected.
-  void with_inspection(const std::function<void(const DamagedLog&, const SegmentInspection&)>& work) {
+  void with_inspection(
+      const std::function<void(const DamagedLog&, const SegmentInspection&)>& work) {
     REQUIRE(open(LogOpen::existing).error() == Errc::corrupt);
     in_fiber([&] {
       const DamagedLog damaged = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value();
@@ -39,7 +40,9 @@ struct RefusedLog : LogFixture {
 
   Result<> repair(const DamagedLog& damaged, const SegmentInspection& inspection) const {
     const auto copy = [&](const LogGap& gap, std::int64_t offset) {
-      return damaged.originals(gap, offset, concatenate(std::span(batches).subspan(static_cast<std::size_t>(offset / 2))));
+      return damaged.originals(
+          gap, offset,
+          concatenate(std::span(batches).subspan(static_cast<std::size_t>(offset / 2))));
     };
     return damaged.rewrite(inspection, copy, false);
   }
@@ -47,7 +50,8 @@ struct RefusedLog : LogFixture {
   std::vector<std::uint8_t> all_bytes() {
     std::vector<std::uint8_t> bytes;
     for (const std::string& path : disk.paths()) {
-      if (path.ends_with(".log")) bytes.insert(bytes.end(), disk.bytes_of(path).begin(), disk.bytes_of(path).end());
+      if (path.ends_with(".log"))
+        bytes.insert(bytes.end(), disk.bytes_of(path).begin(), disk.bytes_of(path).end());
     }
     return bytes;
   }
@@ -55,11 +59,13 @@ struct RefusedLog : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: whichever byte has rotted, another replica's batches make the files what they were") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: whichever byte has rotted, another replica's batches make the files "
+                 "what they were") {
   const std::vector<std::uint8_t> good = all_bytes();
   const std::size_t byte = GENERATE(range<std::size_t>(0, 9 * batch_bytes, 7));
-  disk.bytes_of("t-0/" + segment_file_name(static_cast<std::int64_t>(byte / (3 * batch_bytes) * 6)))[byte % (3 * batch_bytes)] ^=
-      16;
+  disk.bytes_of("t-0/" + segment_file_name(static_cast<std::int64_t>(
+                             byte / (3 * batch_bytes) * 6)))[byte % (3 * batch_bytes)] ^= 16;
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     REQUIRE(inspection.gaps.size() == 1);
     CHECK(inspection.gaps[0].begin == static_cast<std::int64_t>(byte / batch_bytes * 2));
@@ -77,7 +83,9 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a segment that is short or gone is co
   const int left = GENERATE(-1, 0, 81, 100);
   if (left < 0) REQUIRE(disk.remove(path, no_deadline).has_value());
   if (left >= 0) disk.bytes_of(path).resize(static_cast<std::size_t>(left));
-  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { REQUIRE(repair(damaged, inspection).has_value()); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(repair(damaged, inspection).has_value());
+  });
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(all_bytes() == good);
 }
@@ -85,25 +93,32 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a segment that is short or gone is co
 TEST_CASE_METHOD(RefusedLog, "damaged log: a batch of another leader epoch does not fill a gap") {
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
   protocol::BatchView::parse(batches[4])->stamp(8, 1);
-  with_inspection(
-      [&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK(repair(damaged, inspection).error() == Errc::not_found); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    CHECK(repair(damaged, inspection).error() == Errc::not_found);
+  });
   CHECK_FALSE(disk.exists(second_segment + ".tmp"));
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: without the epoch file, the epoch after a gap shows whose batches fill it") {
+TEST_CASE_METHOD(
+    RefusedLog,
+    "damaged log: without the epoch file, the epoch after a gap shows whose batches fill it") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;  // the first batch of epoch 2
   const bool is_stale = GENERATE(false, true);
   for (std::size_t i = 4; is_stale && i < batches.size(); ++i)
     protocol::BatchView::parse(batches[i])->stamp(2 * static_cast<std::int64_t>(i), 1);
-  with_inspection(
-      [&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK(repair(damaged, inspection).has_error() == is_stale); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    CHECK(repair(damaged, inspection).has_error() == is_stale);
+  });
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and the epochs of what is given up") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: empty batches keep the offsets and the epochs of what is given up") {
   std::fill_n(disk.bytes_of(second_segment).begin(), 2 * batch_bytes, 0);
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
-    const auto fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> { return damaged.fillers(gap, offset); };
+    const auto fillers = [&](const LogGap& gap, std::int64_t offset) -> Result<Slice> {
+      return damaged.fillers(gap, offset);
+    };
     REQUIRE(damaged.rewrite(inspection, fillers, false).has_value());
   });
   REQUIRE(open(LogOpen::existing).has_value());
@@ -111,7 +126,8 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: empty batches keep the offsets and th
   CHECK(log->epoch_starts() == std::vector<EpochStart>{{1, 0}, {2, 8}});
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the first gap, and leaves a note") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: a cut keeps what lies before the first gap, and leaves a note") {
   disk.bytes_of(second_segment)[batch_bytes + 70] ^= 1;
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
     REQUIRE(damaged.can_cut(inspection));
@@ -123,7 +139,8 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut keeps what lies before the firs
   CHECK(report.torn);
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that another replica can give") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: a cut comes after the last batch that another replica can give") {
   disk.bytes_of(second_segment)[70] ^= 1;
   disk.bytes_of(second_segment)[GENERATE(1U, 2U) * batch_bytes + 70] ^= 1;
   with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
@@ -139,17 +156,25 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a cut comes after the last batch that
   CHECK(static_cast<std::int64_t>(offsets_from(0).size()) == log->log_end() / 2);
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: it is not cut after a batch whose leader epoch may have rotted") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: it is not cut after a batch whose leader epoch may have rotted") {
   disk.bytes_of("t-0/leader-epoch-checkpoint").clear();
-  disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;  // it was 1, as in the next batch
-  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { CHECK_FALSE(damaged.can_cut(inspection)); });
+  // it was 1, as in the next batch
+  disk.bytes_of("t-0/" + segment_file_name(0))[batch_bytes + 15] = 2;
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    CHECK_FALSE(damaged.can_cut(inspection));
+  });
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: a batch after a gap whose base offset has rotted is not kept at that offset") {
+TEST_CASE_METHOD(
+    RefusedLog,
+    "damaged log: a batch after a gap whose base offset has rotted is not kept at that offset") {
   const std::vector<std::uint8_t> good = all_bytes();
   disk.bytes_of(second_segment)[70] ^= 1;
   disk.bytes_of(second_segment)[batch_bytes + 7] ^= 2;  // 8 becomes 10
-  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) { REQUIRE(repair(damaged, inspection).has_value()); });
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(repair(damaged, inspection).has_value());
+  });
   CHECK(all_bytes() == good);
 }
 
@@ -163,10 +188,14 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen th
   });
 }
 
-TEST_CASE_METHOD(RefusedLog, "damaged log: without its extent, good batches after a bad one still show that it is not torn") {
+TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: without its extent, good batches after a bad one still show that it "
+                 "is not torn") {
   std::fill_n(disk.bytes_of(second_segment).begin(), batch_bytes, 0);
   known.reset();
-  in_fiber([&] { known = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value().extent_of_files().value(); });
+  in_fiber([&] {
+    known = DamagedLog::open(disk, {clock, 1s}, "t-0", known).value().extent_of_files().value();
+  });
   CHECK(known->end == 18);
   CHECK(open(LogOpen::existing).error() == Errc::corrupt);
 }

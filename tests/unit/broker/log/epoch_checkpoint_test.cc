@@ -12,7 +12,8 @@ TEST_CASE("checkpoint: what was written is read, and a changed byte anywhere is 
   EpochCache cache;
   cache.assign(1, 0);
   cache.assign(7, 123456789);
-  const LogCheckpoint checkpoint{.log_start = 5, .recovery_point = 17, .high_watermark = 16, .clean = true};
+  const LogCheckpoint checkpoint{
+      .log_start = 5, .recovery_point = 17, .high_watermark = 16, .clean = true};
   LogCheckpoint page_cache = checkpoint;
   page_cache.page_cache = true;
   CHECK(decode_epochs(encode_epochs(cache))->entries() == cache.entries());
@@ -23,11 +24,13 @@ TEST_CASE("checkpoint: what was written is read, and a changed byte anywhere is 
   replication::ProducerEntry& entry = producers.entries[1003];
   entry.epoch = 2;
   entry.last_offset = 16;
-  for (std::int32_t i = 0; i < 5; ++i) entry.remember({10 * i, 10 * i + 9, 100 * i, 100 * i + 9, 1'700'000'000'000});
+  for (std::int32_t i = 0; i < 5; ++i)
+    entry.remember({10 * i, 10 * i + 9, 100 * i, 100 * i + 9, 1'700'000'000'000});
   producers.entries[1004].epoch = 0;
   producers.entries[1004].transaction_start = 12;
   CHECK(*ProducerCheckpoint::decode(producers.encode()) == producers);
-  for (const Slice& file : {encode_epochs(cache), checkpoint.encode(), page_cache.encode(), producers.encode()}) {
+  for (const Slice& file :
+       {encode_epochs(cache), checkpoint.encode(), page_cache.encode(), producers.encode()}) {
     for (std::size_t i = 0; i < file.size(); ++i) {
       const Slice changed = Slice::copy_of(file.bytes());
       changed.writable()[i] ^= 1;
@@ -41,7 +44,8 @@ TEST_CASE("checkpoint: what was written is read, and a changed byte anywhere is 
 
 TEST_CASE("checkpoint: the worked example of docs/internals/formats/checkpoint.md") {
   CHECK(as_text(LogCheckpoint{0, 42, 40, false}.encode()) ==
-        "faultline-checkpoint 1\nlog-start 0\nrecovery-point 42\nhigh-watermark 40\nclean 0\ncrc32c 6925d8e9\n");
+        "faultline-checkpoint 1\nlog-start 0\nrecovery-point 42\nhigh-watermark 40\nclean "
+        "0\ncrc32c 6925d8e9\n");
 }
 
 TEST_CASE("tickets: only what was taken back after the append, and from below its end, is lost") {

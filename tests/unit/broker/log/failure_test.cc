@@ -6,7 +6,9 @@
 using namespace faultline;
 using namespace faultline::testing;
 
-TEST_CASE_METHOD(LogFixture, "failure: a failed sync fences the log: no append, no progress, but what is stable can be read") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a failed sync fences the log: no append, no progress, but what is "
+                 "stable can be read") {
   config.tail_cache_bytes = GENERATE(0, 1 << 20);
   const Errc cause = GENERATE(Errc::io_error, Errc::timed_out, Errc::read_only);
   REQUIRE(open().has_value());
@@ -27,7 +29,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a failed sync fences the log: no append, 
   CHECK(log->durable_end() == 1);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a failed write, or a directory that cannot be synced, fences the log") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a failed write, or a directory that cannot be synced, fences the log") {
   const DiskCall call = GENERATE(DiskCall::write, DiskCall::sync_dir, DiskCall::open);
   REQUIRE(open().has_value());
   disk.fail_next(call, Errc::io_error);
@@ -36,14 +39,16 @@ TEST_CASE_METHOD(LogFixture, "failure: a failed write, or a directory that canno
   CHECK(log->acknowledgeable_end() == 0);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: all callers that wait for the same sync learn that it failed") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: all callers that wait for the same sync learn that it failed") {
   REQUIRE(open().has_value());
   disk.syncs_pass.reset();
   int failed = 0;
   for (int i = 0; i < 5; ++i) {
     world.spawn_root("producer", [&] {
       const Result<AppendInfo> info = append(make_batch());
-      failed += log->wait_acknowledgeable(info->ticket, no_deadline).error() == Errc::io_error ? 1 : 0;
+      failed +=
+          log->wait_acknowledgeable(info->ticket, no_deadline).error() == Errc::io_error ? 1 : 0;
     });
   }
   settle();
@@ -53,7 +58,9 @@ TEST_CASE_METHOD(LogFixture, "failure: all callers that wait for the same sync l
   CHECK(failed == 5);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: an append that waits gives up at its deadline, and the batch is written all the same") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: an append that waits gives up at its deadline, and the batch is written "
+                 "all the same") {
   REQUIRE(open().has_value());
   disk.syncs_pass.reset();
   Result<> outcome;
@@ -70,8 +77,9 @@ TEST_CASE_METHOD(LogFixture, "failure: an append that waits gives up at its dead
   CHECK(log->acknowledgeable_end() == 1);
 }
 
-TEST_CASE_METHOD(
-    LogFixture, "failure: a full disk takes back what was not written, keeps what was, and the log goes on when there is space") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a full disk takes back what was not written, keeps what was, and the "
+                 "log goes on when there is space") {
   config.segment_bytes = 400;
   config.tail_cache_bytes = GENERATE(0, 1 << 20);
   const std::size_t space = GENERATE(0u, 1u, 80u, 81u, 100u, 200u);
@@ -88,7 +96,8 @@ TEST_CASE_METHOD(
   }
   settle();
   CHECK_FALSE(log->fenced());
-  // The four batches go to the disk in two groups: one for what fits in the segment, three for the next one.
+  // The four batches go to the disk in two groups: one for what fits in the segment, three for the
+  // next one.
   const std::vector<Errc> failed(4, Errc::no_space);
   const std::vector<Errc> one_kept{Errc::none, Errc::no_space, Errc::no_space, Errc::no_space};
   CHECK((outcomes == failed || (space >= 81 && outcomes == one_kept)));
@@ -106,7 +115,8 @@ TEST_CASE_METHOD(
   CHECK(offsets_from(0) == offsets);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a full disk on which not even the cut succeeds fences the log") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a full disk on which not even the cut succeeds fences the log") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.space_left = 10;
@@ -118,7 +128,9 @@ TEST_CASE_METHOD(LogFixture, "failure: a full disk on which not even the cut suc
   CHECK(log->log_end() == 1);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a full disk that shows at the sync takes back what is not durable, and the log goes on") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a full disk that shows at the sync takes back what is not durable, and "
+                 "the log goes on") {
   config.segment_bytes = 200;
   const int before = GENERATE(0, 1, 2, 3);
   REQUIRE(open().has_value());
@@ -133,7 +145,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a full disk that shows at the sync takes 
   settle();
   CHECK_FALSE(log->fenced());
   in_fiber([&] {
-    for (const AppendInfo& info : infos) CHECK(log->wait_acknowledgeable(info.ticket, no_deadline).error() == Errc::no_space);
+    for (const AppendInfo& info : infos)
+      CHECK(log->wait_acknowledgeable(info.ticket, no_deadline).error() == Errc::no_space);
   });
   CHECK(log->log_end() == before);
   REQUIRE(append_stable(make_batch(2, 33)).has_value());
@@ -145,7 +158,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a full disk that shows at the sync takes 
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "failure: while appends are being taken back others are refused; a cut that finds no space is tried again") {
+                 "failure: while appends are being taken back others are refused; a cut that finds "
+                 "no space is tried again") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.space_left = 10;
@@ -158,7 +172,9 @@ TEST_CASE_METHOD(LogFixture,
   CHECK(offsets_from(0).size() == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a cut that still waits for space is over when the log is cut lower, or begins anew") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "failure: a cut that still waits for space is over when the log is cut lower, or begins anew") {
   const bool anew = GENERATE(false, true);
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
@@ -170,7 +186,8 @@ TEST_CASE_METHOD(LogFixture, "failure: a cut that still waits for space is over 
   pass(1s);
   CHECK(log->check_invariants().value_or("") == "");
   REQUIRE(append_stable(make_batch()).has_value());
-  CHECK(offsets_from(log->log_start()) == (anew ? std::vector<std::int64_t>{7} : std::vector<std::int64_t>{0, 1, 2}));
+  CHECK(offsets_from(log->log_start()) ==
+        (anew ? std::vector<std::int64_t>{7} : std::vector<std::int64_t>{0, 1, 2}));
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->log_end() == (anew ? 8 : 3));
 }
@@ -196,7 +213,9 @@ struct FullAfterASync : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(FullAfterASync, "failure: what is left of a log that is cut for want of space is durable, in every segment") {
+TEST_CASE_METHOD(
+    FullAfterASync,
+    "failure: what is left of a log that is cut for want of space is durable, in every segment") {
   disk.syncs_pass.set();
   settle();
   REQUIRE(log->acknowledgeable_end() == 3);
@@ -205,7 +224,8 @@ TEST_CASE_METHOD(FullAfterASync, "failure: what is left of a log that is cut for
   CHECK(log->log_end() == 3);
 }
 
-TEST_CASE_METHOD(FullAfterASync, "failure: when a sync of what is left finds no space either, that goes, too") {
+TEST_CASE_METHOD(FullAfterASync,
+                 "failure: when a sync of what is left finds no space either, that goes, too") {
   disk.drops_after_failed_sync = true;
   disk.syncs_left = 1;  // that of the first batch
   disk.syncs_pass.set();
@@ -217,13 +237,17 @@ TEST_CASE_METHOD(FullAfterASync, "failure: when a sync of what is left finds no 
   pass(1s);
   CHECK_FALSE(log->fenced());
   CHECK(log->log_end() == 1);
-  in_fiber([&] { CHECK(log->wait_acknowledgeable(infos[1].ticket, no_deadline).error() == Errc::no_space); });
+  in_fiber([&] {
+    CHECK(log->wait_acknowledgeable(infos[1].ticket, no_deadline).error() == Errc::no_space);
+  });
   REQUIRE(append_stable(make_batch()).has_value());
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a full disk at a sync fences a page-cache log, since it acknowledged what the sync lost") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a full disk at a sync fences a page-cache log, since it acknowledged "
+                 "what the sync lost") {
   config.flush_messages = 2;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -234,7 +258,9 @@ TEST_CASE_METHOD(LogFixture, "failure: a full disk at a sync fences a page-cache
   CHECK(offsets_from(0).size() == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: a ticket of an append that was taken back fails, though its offsets were given again") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: a ticket of an append that was taken back fails, though its offsets "
+                 "were given again") {
   REQUIRE(open().has_value());
   disk.space_left = 10;
   Result<AppendInfo> first = Error(Errc::internal);
@@ -252,16 +278,19 @@ TEST_CASE_METHOD(LogFixture, "failure: a ticket of an append that was taken back
   });
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: bytes that rotted, or that lie at the wrong position, are never served") {
+TEST_CASE_METHOD(
+    LogFixture, "failure: bytes that rotted, or that lie at the wrong position, are never served") {
   config.tail_cache_bytes = 0;
   config.index_interval_bytes = GENERATE(0, 100000);
   REQUIRE(open().has_value());
-  for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch(1, 20, 1000, static_cast<std::uint8_t>(i))).has_value());
+  for (int i = 0; i < 4; ++i)
+    REQUIRE(append_stable(make_batch(1, 20, 1000, static_cast<std::uint8_t>(i))).has_value());
   std::vector<std::uint8_t>& bytes = disk.bytes_of("t-0/00000000000000000000.log");
   const std::vector<std::uint8_t> good = bytes;
   const bool misdirected = GENERATE(false, true);
   if (misdirected) {
-    std::copy_n(good.begin(), 81, bytes.begin() + 162);  // batch 0 where batch 2 should be, with its good checksum
+    // batch 0 where batch 2 should be, with its good checksum
+    std::copy_n(good.begin(), 81, bytes.begin() + 162);
   } else {
     bytes[162 + 65] ^= 4;
   }
@@ -275,12 +304,14 @@ TEST_CASE_METHOD(LogFixture, "failure: bytes that rotted, or that lie at the wro
   CHECK(read(2)->next_offset == 4);
 }
 
-TEST_CASE_METHOD(LogFixture, "failure: damage where the log is to be cut fences it, and is called damage") {
+TEST_CASE_METHOD(LogFixture,
+                 "failure: damage where the log is to be cut fences it, and is called damage") {
   config.tail_cache_bytes = 0;
   config.index_interval_bytes = 100000;
   REQUIRE(open().has_value());
   for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch()).has_value());
-  disk.bytes_of("t-0/00000000000000000000.log")[7] ^= 4;  // the first batch's offset: the walk to the third begins there
+  // the first batch's offset: the walk to the third begins there
+  disk.bytes_of("t-0/00000000000000000000.log")[7] ^= 4;
   in_fiber([&] { CHECK(log->truncate_to(2).error() == Errc::corrupt); });
   CHECK(log->fenced());
   CHECK(log->fence_reason() == Errc::corrupt);

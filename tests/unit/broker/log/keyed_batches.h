@@ -9,7 +9,8 @@
 
 namespace faultline::testing {
 
-inline protocol::BatchView keyed_batch(const std::string& records, protocol::BatchOptions options = {},
+inline protocol::BatchView keyed_batch(const std::string& records,
+                                       protocol::BatchOptions options = {},
                                        std::int64_t timestamp = 1000) {
   protocol::BatchBuilder builder(options);
   std::istringstream words(records);
@@ -17,8 +18,9 @@ inline protocol::BatchView keyed_batch(const std::string& records, protocol::Bat
     const std::string_view text = word;
     const std::size_t sign = text.find('=');
     const std::vector<protocol::RecordHeader> headers{{"h", Slice::copy_of(text)}};
-    builder.append(timestamp++, sign == 0 ? std::nullopt : std::optional(as_bytes(text.substr(0, sign))),
-                   sign == text.npos ? std::nullopt : std::optional(as_bytes(text.substr(sign + 1))), headers);
+    builder.append(
+        timestamp++, sign == 0 ? std::nullopt : std::optional(as_bytes(text.substr(0, sign))),
+        sign == text.npos ? std::nullopt : std::optional(as_bytes(text.substr(sign + 1))), headers);
   }
   return protocol::BatchView::parse(std::move(builder).build().value()).value();
 }
@@ -31,7 +33,8 @@ inline std::string shown(const std::vector<protocol::BatchView>& batches) {
     for (const protocol::Record& record : records) {
       text += (text.empty() ? "" : " ") + std::to_string(record.offset) + ":";
       text += batch.is_control() ? "marker" : as_text(record.key.value_or(Slice()).bytes());
-      if (record.value && !batch.is_control()) text += "=" + std::string(as_text(record.value->bytes()));
+      if (record.value && !batch.is_control())
+        text += "=" + std::string(as_text(record.value->bytes()));
     }
   }
   return text;

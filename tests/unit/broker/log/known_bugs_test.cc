@@ -26,7 +26,9 @@ struct KnownBugFixture : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-7866, after an append that failed its offset is given twice in the file") {
+TEST_CASE_METHOD(
+    KnownBugFixture,
+    "known bug: kafka-7866, after an append that failed its offset is given twice in the file") {
   show(bugs::kafka_7866);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -40,7 +42,9 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-7866, after an append that f
   CHECK((report.cut_bytes != 0) == wrong);
 }
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10778, a log whose sync failed goes on, and acknowledges what is not there") {
+TEST_CASE_METHOD(
+    KnownBugFixture,
+    "known bug: kafka-10778, a log whose sync failed goes on, and acknowledges what is not there") {
   show(bugs::kafka_10778);
   disk.drops_after_failed_sync = true;
   REQUIRE(open().has_value());
@@ -52,7 +56,8 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10778, a log whose sync fail
   CHECK(left_after_power_loss() == 1);
 }
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-16541, an epoch without a batch is forgotten in a power cut") {
+TEST_CASE_METHOD(KnownBugFixture,
+                 "known bug: kafka-16541, an epoch without a batch is forgotten in a power cut") {
   show(bugs::kafka_16541);
   REQUIRE(lead(3).has_value());
   REQUIRE(append_stable(make_batch(), 3).has_value());
@@ -62,7 +67,9 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-16541, an epoch without a ba
   CHECK((log->latest_epoch() == 5) != wrong);
 }
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10101, what recovery found in the page cache is lost in the next power cut") {
+TEST_CASE_METHOD(
+    KnownBugFixture,
+    "known bug: kafka-10101, what recovery found in the page cache is lost in the next power cut") {
   show(bugs::kafka_10101);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -75,7 +82,9 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-10101, what recovery found i
   CHECK(left_after_power_loss() == (wrong ? -1 : 2));
 }
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: fsync-trap, a sync that is tried again succeeds, and the data is gone") {
+TEST_CASE_METHOD(
+    KnownBugFixture,
+    "known bug: fsync-trap, a sync that is tried again succeeds, and the data is gone") {
   show(bugs::fsync_trap);
   disk.drops_after_failed_sync = true;
   REQUIRE(open().has_value());
@@ -87,7 +96,8 @@ TEST_CASE_METHOD(KnownBugFixture, "known bug: fsync-trap, a sync that is tried a
 }
 
 TEST_CASE_METHOD(KnownBugFixture,
-                 "known bug: sync-credited-with-later-writes, what was written during a sync is acknowledged with it") {
+                 "known bug: sync-credited-with-later-writes, what was written during a sync is "
+                 "acknowledged with it") {
   show(bugs::sync_credited_with_later_writes);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -107,7 +117,8 @@ TEST_CASE_METHOD(KnownBugFixture,
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(KnownBugFixture, "known bug: kafka-6683, a batch that was refused is remembered as appended") {
+TEST_CASE_METHOD(KnownBugFixture,
+                 "known bug: kafka-6683, a batch that was refused is remembered as appended") {
   show(bugs::kafka_6683);
   config.max_message_bytes = 100;
   REQUIRE(open().has_value());

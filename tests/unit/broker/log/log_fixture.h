@@ -52,13 +52,14 @@ struct ScriptedBuggify : Buggify {
 
 /// Returns a batch of `count` records whose bodies are `body_bytes` copies of `fill`. Only the
 /// header is meaningful.
-inline Slice make_batch(std::int32_t count = 1, std::size_t body_bytes = 20, std::int64_t max_timestamp = 1000,
-                        std::uint8_t fill = 7) {
+inline Slice make_batch(std::int32_t count = 1, std::size_t body_bytes = 20,
+                        std::int64_t max_timestamp = 1000, std::uint8_t fill = 7) {
   Buffer buffer(protocol::batch_header_bytes + body_bytes);
   std::fill_n(buffer.data(), buffer.size(), fill);
   std::uint8_t* at = buffer.data();
   store_be<std::int64_t>(at, 0);
-  store_be<std::int32_t>(at + 8, static_cast<std::int32_t>(buffer.size() - protocol::batch_prefix_bytes));
+  store_be<std::int32_t>(at + 8,
+                         static_cast<std::int32_t>(buffer.size() - protocol::batch_prefix_bytes));
   store_be<std::int32_t>(at + 12, -1);
   at[16] = 2;
   store_be<std::int16_t>(at + 21, 0);
@@ -145,7 +146,8 @@ struct LogFixture {
     Result<> outcome;
     in_fiber([&] {
       const Result<AppendInfo> info = append(std::move(batch), epoch);
-      outcome = info.has_value() ? log->wait_acknowledgeable(info->ticket, no_deadline) : Result<>(info.error());
+      outcome = info.has_value() ? log->wait_acknowledgeable(info->ticket, no_deadline)
+                                 : Result<>(info.error());
     });
     return outcome;
   }
@@ -160,8 +162,10 @@ struct LogFixture {
     std::vector<std::int64_t> offsets;
     while (offset < log->acknowledgeable_end()) {
       const Result<ReadResult> result = read(offset, {log->acknowledgeable_end(), max_bytes, true});
-      if (!result.has_value() || result->batches.empty()) throw std::string("unreadable at ") + std::to_string(offset);
-      for (const Slice& batch : result->batches) offsets.push_back(read_batch_header(batch.bytes())->base_offset);
+      if (!result.has_value() || result->batches.empty())
+        throw std::string("unreadable at ") + std::to_string(offset);
+      for (const Slice& batch : result->batches)
+        offsets.push_back(read_batch_header(batch.bytes())->base_offset);
       offset = result->next_offset;
     }
     return offsets;

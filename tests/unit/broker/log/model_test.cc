@@ -20,7 +20,8 @@ namespace {
 
 /// What the outside world knows of the log.
 struct Model {
-  // Every append that was ever tried at a base offset: its bytes. The last that became stable is the only right one.
+  // Every append that was ever tried at a base offset: its bytes. The last that became stable is
+  // the only right one.
   std::map<std::int64_t, std::vector<Slice>> tried;
   std::map<std::int64_t, Slice> stable;
   std::int64_t log_start = 0;
@@ -63,7 +64,8 @@ class Life {
     check_all();
     adopt();
     TaskGroup group(context_.tasks);
-    for (int producer = 0; producer < plan_.producers; ++producer) group.spawn("producer", [this] { produce(); });
+    for (int producer = 0; producer < plan_.producers; ++producer)
+      group.spawn("producer", [this] { produce(); });
     group.spawn("trimmer", [this] { trim(); });
     group.spawn("reader", [this] { read(); });
     group.join();
@@ -77,11 +79,11 @@ class Life {
   // begins below the log start, because a truncation may remove the whole batch that contains the
   // log start.
   void adopt() {
-    std::int64_t offset =
-        std::max(model_.acknowledgeable_end, log_->log_start());
+    std::int64_t offset = std::max(model_.acknowledgeable_end, log_->log_start());
     while (offset < log_->acknowledgeable_end()) {
       const ReadResult result = log_->read(offset, {log_->acknowledgeable_end(), 1, true}).value();
-      model_.stable[read_batch_header(result.batches.at(0).bytes())->base_offset] = result.batches.at(0);
+      model_.stable[read_batch_header(result.batches.at(0).bytes())->base_offset] =
+          result.batches.at(0);
       offset = result.next_offset;
     }
     model_.acknowledgeable_end = offset;
@@ -102,7 +104,8 @@ class Life {
     const std::size_t max_bytes = random_.below(2000);
     std::int64_t offset = log_->log_start();
     while (offset < log_->acknowledgeable_end()) {
-      const Result<ReadResult> result = log_->read(offset, {log_->acknowledgeable_end(), max_bytes, true});
+      const Result<ReadResult> result =
+          log_->read(offset, {log_->acknowledgeable_end(), max_bytes, true});
       if (!result) {
         INFO(to_string(result.error()));
         REQUIRE((result.error().injected || result.error().code == Errc::timed_out));
@@ -117,7 +120,9 @@ class Life {
   void check_batch(const Slice& batch) {
     const BatchHeader header = *read_batch_header(batch.bytes());
     const std::int64_t base = header.base_offset;
-    const auto same = [&](const Slice& other) { return std::ranges::equal(batch.bytes(), other.bytes()); };
+    const auto same = [&](const Slice& other) {
+      return std::ranges::equal(batch.bytes(), other.bytes());
+    };
     if (base < model_.acknowledgeable_end) {
       REQUIRE(model_.stable.contains(base));
       REQUIRE(same(model_.stable.at(base)));
@@ -131,7 +136,8 @@ class Life {
     for (std::uint64_t i = 0; i < count; ++i) {
       const auto records = static_cast<std::int32_t>(random_.between(1, 5));
       const auto body = static_cast<std::size_t>(random_.between(10, 3000));
-      const Slice batch = make_batch(records, body, to_unix_ms(context_.clock.wall_now()), ++model_.next_fill);
+      const Slice batch =
+          make_batch(records, body, to_unix_ms(context_.clock.wall_now()), ++model_.next_fill);
       if (!role_changed_.wait_until([&] { return !follows_; })) return;
       ++appending_;
       const bool goes_on = append_stable(batch);
@@ -145,7 +151,9 @@ class Life {
   /// Returns: whether more can come.
   bool append_stable(const Slice& batch) {
     const Result<AppendInfo> info = log_->append(*protocol::BatchView::parse(batch), 0);
-    if (!info) return info.error() == Errc::no_space && sleep_until(after(context_.clock.now(), 20ms)).has_value();
+    if (!info)
+      return info.error() == Errc::no_space &&
+             sleep_until(after(context_.clock.now(), 20ms)).has_value();
     model_.tried[info->base_offset].push_back(Slice::copy_of(batch.bytes()));
     const Result<> stable = log_->wait_acknowledgeable(info->ticket, no_deadline);
     check_state();
@@ -161,15 +169,19 @@ class Life {
     return true;
   }
 
-  /// As a follower whose leader lacks the end of the log: no fiber appends meanwhile. But what was taken back for want of space
-  /// may be on its way out still.
+  /// As a follower whose leader lacks the end of the log: no fiber appends meanwhile. But what was
+  /// taken back for want of space may be on its way out still.
   void truncate() {
     follows_ = true;
     if (!role_changed_.wait_until([&] { return appending_ == 0; })) return;
     const std::int64_t wanted = random_.between(log_->log_start(), log_->log_end());
-    const auto forget = [](auto& batches, std::int64_t end) { batches.erase(batches.lower_bound(end), batches.end()); };
-    // From here on it may be gone or not, whatever ends this life. A batch around `wanted` goes as a whole.
-    if (wanted < model_.acknowledgeable_end) model_.acknowledgeable_end = std::prev(model_.stable.upper_bound(wanted))->first;
+    const auto forget = [](auto& batches, std::int64_t end) {
+      batches.erase(batches.lower_bound(end), batches.end());
+    };
+    // From here on it may be gone or not, whatever ends this life. A batch around `wanted` goes as
+    // a whole.
+    if (wanted < model_.acknowledgeable_end)
+      model_.acknowledgeable_end = std::prev(model_.stable.upper_bound(wanted))->first;
     forget(model_.stable, model_.acknowledgeable_end);
     if (log_->truncate_to(wanted)) {
       forget(model_.tried, log_->log_end());
@@ -187,8 +199,10 @@ class Life {
       if (!sleep_until(after(context_.clock.now(), 500us))) return;
       if (log_->log_start() == log_->written_end()) continue;
       const std::int64_t offset = random_.between(log_->log_start(), log_->written_end() - 1);
-      const Result<ReadResult> result =
-          log_->read(offset, {.upper_bound = log_->written_end(), .max_bytes = 5000, .min_one_batch = true, .from_disk = true});
+      const Result<ReadResult> result = log_->read(offset, {.upper_bound = log_->written_end(),
+                                                            .max_bytes = 5000,
+                                                            .min_one_batch = true,
+                                                            .from_disk = true});
       if (!result) REQUIRE(result.error() != Errc::corrupt);
     }
   }
@@ -202,7 +216,8 @@ class Life {
       if (what == 1) (void)log_->apply_retention(log_->acknowledgeable_end());
       if (what != 2 || log_->acknowledgeable_end() <= log_->log_start()) continue;
       const std::int64_t offset = random_.between(log_->log_start(), log_->acknowledgeable_end());
-      if (log_->delete_records_before(offset, log_->acknowledgeable_end())) model_.log_start = std::max(model_.log_start, offset);
+      if (log_->delete_records_before(offset, log_->acknowledgeable_end()))
+        model_.log_start = std::max(model_.log_start, offset);
     }
   }
 
@@ -254,7 +269,9 @@ Plan small_segments(std::uint64_t seed) {
 
 }  // namespace
 
-TEST_CASE("model: power cuts and kills lose nothing that was stable and bring nothing back that was not there") {
+TEST_CASE(
+    "model: power cuts and kills lose nothing that was stable and bring nothing back that was not "
+    "there") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);
@@ -269,7 +286,8 @@ TEST_CASE("model: power cuts and kills lose nothing that was stable and bring no
   CHECK(total.torn > 20);
 }
 
-TEST_CASE("model: failing syncs and writes fence the log, and a restart finds all that was stable") {
+TEST_CASE(
+    "model: failing syncs and writes fence the log, and a restart finds all that was stable") {
   int fenced = 0;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);

@@ -16,13 +16,15 @@ inline void number(const Slice& batch, std::int64_t id, std::int16_t epoch, std:
 }
 
 /// Returns a batch of `count` records from producer `id`, starting at `sequence`.
-inline Slice producer_batch(std::int64_t id, std::int16_t epoch, std::int32_t sequence, std::int32_t count = 2) {
+inline Slice producer_batch(std::int64_t id, std::int16_t epoch, std::int32_t sequence,
+                            std::int32_t count = 2) {
   Slice batch = make_batch(count);
   number(batch, id, epoch, sequence);
   return batch;
 }
 
-inline replication::ProducerBatch retry_of(std::int64_t id, std::int16_t epoch, std::int32_t sequence, std::int32_t count = 2) {
+inline replication::ProducerBatch retry_of(std::int64_t id, std::int16_t epoch,
+                                           std::int32_t sequence, std::int32_t count = 2) {
   replication::ProducerBatch batch;
   batch.producer_id = id;
   batch.epoch = epoch;

@@ -12,10 +12,12 @@ namespace {
 
 struct ProducerFixture : LogFixture {
   bool is_duplicate(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
-    return std::holds_alternative<DuplicateBatch>(log->producers().check(retry_of(id, epoch, sequence)));
+    return std::holds_alternative<DuplicateBatch>(
+        log->producers().check(retry_of(id, epoch, sequence)));
   }
   bool is_next(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
-    return std::holds_alternative<replication::AcceptBatch>(log->producers().check(retry_of(id, epoch, sequence))) &&
+    return std::holds_alternative<replication::AcceptBatch>(
+               log->producers().check(retry_of(id, epoch, sequence))) &&
            log->producers().entries().contains(id);
   }
   void append_ok(std::int64_t id, std::int16_t epoch, std::int32_t sequence) {
@@ -25,7 +27,9 @@ struct ProducerFixture : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(ProducerFixture, "producers: what was appended is known after a power cut, from the batches alone") {
+TEST_CASE_METHOD(
+    ProducerFixture,
+    "producers: what was appended is known after a power cut, from the batches alone") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(7, 0, 2);
@@ -37,7 +41,8 @@ TEST_CASE_METHOD(ProducerFixture, "producers: what was appended is known after a
   CHECK(is_next(9, 3, 2));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: the file keeps them when retention has taken their batches") {
+TEST_CASE_METHOD(ProducerFixture,
+                 "producers: the file keeps them when retention has taken their batches") {
   config.segment_bytes = 200;
   config.retention_bytes = 0;
   REQUIRE(open().has_value());
@@ -56,7 +61,8 @@ TEST_CASE_METHOD(ProducerFixture, "producers: the file keeps them when retention
 }
 
 TEST_CASE_METHOD(ProducerFixture,
-                 "producers: a damaged file, or one that has grown too large, is not missed while the batches are there") {
+                 "producers: a damaged file, or one that has grown too large, is not missed while "
+                 "the batches are there") {
   const bool too_large = GENERATE(false, true);
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
@@ -71,13 +77,15 @@ TEST_CASE_METHOD(ProducerFixture,
 }
 
 TEST_CASE_METHOD(ProducerFixture,
-                 "producers: a file that speaks of batches that were lost is not believed, nor when the log is as long again") {
+                 "producers: a file that speaks of batches that were lost is not believed, nor "
+                 "when the log is as long again") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
   crash();
-  // The power went before the recovery point was written as well, and the second batch is cut short.
+  // The power went before the recovery point was written as well, and the second batch is cut
+  // short.
   const Slice start = LogCheckpoint{}.encode();
   disk.bytes_of("t-0/log-checkpoint").assign(start.data(), start.data() + start.size());
   disk.bytes_of("t-0/00000000000000000000.log").pop_back();
@@ -91,7 +99,8 @@ TEST_CASE_METHOD(ProducerFixture,
   CHECK_FALSE(log->producers().entries().contains(9));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: a full disk takes back what was appended, and what was known of it") {
+TEST_CASE_METHOD(ProducerFixture,
+                 "producers: a full disk takes back what was appended, and what was known of it") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   disk.fail_next(DiskCall::write, Errc::no_space);
@@ -101,7 +110,9 @@ TEST_CASE_METHOD(ProducerFixture, "producers: a full disk takes back what was ap
   CHECK(is_duplicate(7, 0, 0));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: a truncation goes back to what the rest of the log says, also after a restart") {
+TEST_CASE_METHOD(
+    ProducerFixture,
+    "producers: a truncation goes back to what the rest of the log says, also after a restart") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(8, 0, 0);
@@ -122,9 +133,9 @@ TEST_CASE_METHOD(ProducerFixture, "producers: a truncation goes back to what the
   check();
 }
 
-TEST_CASE_METHOD(
-    ProducerFixture,
-    "producers: if there is no space to save them after a truncation, nothing is left that speaks of what was cut off") {
+TEST_CASE_METHOD(ProducerFixture,
+                 "producers: if there is no space to save them after a truncation, nothing is left "
+                 "that speaks of what was cut off") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);
@@ -143,7 +154,8 @@ TEST_CASE_METHOD(
 }
 
 TEST_CASE_METHOD(ProducerFixture,
-                 "producers: a truncation reads only what is after their last checkpoint, if that was before the cut") {
+                 "producers: a truncation reads only what is after their last checkpoint, if that "
+                 "was before the cut") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   append_ok(9, 0, 0);
@@ -162,7 +174,8 @@ TEST_CASE_METHOD(ProducerFixture,
 }
 
 TEST_CASE_METHOD(ProducerFixture,
-                 "producers: one that has been idle for long enough is forgotten, by the clock that does not step") {
+                 "producers: one that has been idle for long enough is forgotten, by the clock "
+                 "that does not step") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);
@@ -179,7 +192,9 @@ TEST_CASE_METHOD(ProducerFixture,
   CHECK(log->producers().entries().contains(9));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: a file that is being written while the log is cut does not outlive the cut") {
+TEST_CASE_METHOD(
+    ProducerFixture,
+    "producers: a file that is being written while the log is cut does not outlive the cut") {
   REQUIRE(open().has_value());
   append_ok(7, 0, 0);
   append_ok(9, 0, 0);  // at offset 2
@@ -200,7 +215,9 @@ TEST_CASE_METHOD(ProducerFixture, "producers: a file that is being written while
   CHECK_FALSE(log->producers().entries().contains(9));
 }
 
-TEST_CASE_METHOD(ProducerFixture, "producers: none is forgotten by a checkpoint that is written while a cut reads them back") {
+TEST_CASE_METHOD(
+    ProducerFixture,
+    "producers: none is forgotten by a checkpoint that is written while a cut reads them back") {
   REQUIRE(open().has_value());
   append_ok(8, 0, 0);
   append_ok(7, 0, 0);

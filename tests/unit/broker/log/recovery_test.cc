@@ -22,7 +22,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: what was stable before a power cut is th
   CHECK(offsets_from(8) == std::vector<std::int64_t>{8, 10});
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: with the page cache alone, a power cut takes what was not synced") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: with the page cache alone, a power cut takes what was not synced") {
   config.flush_messages = 1000;
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -31,7 +32,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: with the page cache alone, a power cut t
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "recovery: what was acknowledged from the page cache may be missing, whatever the settings are by then") {
+                 "recovery: what was acknowledged from the page cache may be missing, whatever the "
+                 "settings are by then") {
   config.flush_messages = GENERATE(1, 1000);
   const bool may_lack_something = config.flush_messages > 1;
   REQUIRE(open().has_value());
@@ -85,12 +87,16 @@ TEST_CASE_METHOD(LogFixture, "recovery: a log that was closed is not checked aga
   CHECK(log->log_end() == 6);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: the name of a segment that a killed process had just made is not taken for durable") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: the name of a segment that a killed process had just made is not taken "
+                 "for durable") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 2; ++i) REQUIRE(append_stable(make_batch()).has_value());
   in_fiber([&] { REQUIRE(log->close().has_value()); });
   crash();
-  in_fiber([&] { REQUIRE(disk.open("t-0/00000000000000000002.log", OpenMode::create, no_deadline).has_value()); });
+  in_fiber([&] {
+    REQUIRE(disk.open("t-0/00000000000000000002.log", OpenMode::create, no_deadline).has_value());
+  });
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(report.verdict == Verdict::clean);
   REQUIRE(append_stable(make_batch()).has_value());
@@ -98,20 +104,26 @@ TEST_CASE_METHOD(LogFixture, "recovery: the name of a segment that a killed proc
   CHECK(log->log_end() == 3);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: an empty segment in the middle, which nothing was lost from, is removed") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: an empty segment in the middle, which nothing was lost from, is removed") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   for (int i = 0; i < 6; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
-  in_fiber([&] { REQUIRE(disk.open("t-0/00000000000000000001.log", OpenMode::create, no_deadline).has_value()); });
+  in_fiber([&] {
+    REQUIRE(disk.open("t-0/00000000000000000001.log", OpenMode::create, no_deadline).has_value());
+  });
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(log->log_end() == 6);
   CHECK_FALSE(disk.exists("t-0/00000000000000000001.log"));
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a torn tail is cut at the last whole batch, wherever it is torn") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: a torn tail is cut at the last whole batch, wherever it is torn") {
   REQUIRE(open().has_value());
-  const std::int64_t today = to_unix_ms(clock.wall_now());  // an old segment would be closed at the next start
+  // an old segment would be closed at the next start
+  const std::int64_t today = to_unix_ms(clock.wall_now());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch(1, 20, today)).has_value());
   crash();
   std::vector<std::uint8_t>& bytes = disk.bytes_of(first_segment);
@@ -119,10 +131,12 @@ TEST_CASE_METHOD(LogFixture, "recovery: a torn tail is cut at the last whole bat
   REQUIRE(whole.size() == 3 * 81);
   for (std::size_t length = 0; length <= whole.size(); ++length) {
     bytes.assign(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(length));
-    const bool has_zeros = length % 2 == 0 && length % 81 != 80;  // one zero is the usual end of a whole batch
-    if (has_zeros) bytes.resize(whole.size() + 50);               // lost pages read as zeros
+    // one zero is the usual end of a whole batch
+    const bool has_zeros = length % 2 == 0 && length % 81 != 80;
+    if (has_zeros) bytes.resize(whole.size() + 50);  // lost pages read as zeros
     REQUIRE(open(LogOpen::existing).has_value());
-    // The checkpoint that a repair writes says that what is left is durable: from here on it may not get shorter.
+    // The checkpoint that a repair writes says that what is left is durable: from here on it may
+    // not get shorter.
     CHECK(log->log_end() == static_cast<std::int64_t>(length / 81));
     CHECK(bytes.size() == length / 81 * 81);
     CHECK((report.verdict == Verdict::torn_tail) == (length % 81 != 0 || has_zeros));
@@ -136,7 +150,9 @@ TEST_CASE_METHOD(LogFixture, "recovery: a torn tail is cut at the last whole bat
   }
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a batch that was written whole and has a wrong checksum is damaged, also the last one") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: a batch that was written whole and has a wrong checksum is damaged, "
+                 "also the last one") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
@@ -146,7 +162,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: a batch that was written whole and has a
   CHECK(disk.bytes_of(first_segment) == damaged);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: an end that looks torn is damage if the log is known to have had it") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: an end that looks torn is damage if the log is known to have had it") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
@@ -161,7 +178,9 @@ TEST_CASE_METHOD(LogFixture, "recovery: an end that looks torn is damage if the 
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a damaged checkpoint is made again from the extent, and the log counts as damaged") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: a damaged checkpoint is made again from the extent, and the log counts as damaged") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
@@ -175,7 +194,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: a damaged checkpoint is made again from 
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "recovery: that an end was torn is on the disk before the cut, of which nothing can be seen afterwards") {
+                 "recovery: that an end was torn is on the disk before the cut, of which nothing "
+                 "can be seen afterwards") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch()).has_value());
   crash();
@@ -193,7 +213,8 @@ TEST_CASE_METHOD(LogFixture,
   CHECK_FALSE(report.torn);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: damage below the recovery point refuses the log instead of cutting it") {
+TEST_CASE_METHOD(
+    LogFixture, "recovery: damage below the recovery point refuses the log instead of cutting it") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   for (int i = 0; i < 5; ++i) REQUIRE(append_stable(make_batch()).has_value());
@@ -227,7 +248,9 @@ TEST_CASE_METHOD(LogFixture, "recovery: damage below the recovery point refuses 
   CHECK(report.detail != "");
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: an old batch with a good checksum after newer ones is not taken for the log's") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: an old batch with a good checksum after newer ones is not taken for the log's") {
   REQUIRE(open().has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch(), 1).has_value());
   crash();
@@ -242,7 +265,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: an old batch with a good checksum after 
 }
 
 TEST_CASE_METHOD(LogFixture,
-                 "recovery: segments after the cut, temporary files and removed segments that came back are cleared away") {
+                 "recovery: segments after the cut, temporary files and removed segments that came "
+                 "back are cleared away") {
   config.segment_bytes = 200;
   REQUIRE(open().has_value());
   for (int i = 0; i < 6; ++i) REQUIRE(append_stable(make_batch()).has_value());
@@ -251,7 +275,8 @@ TEST_CASE_METHOD(LogFixture,
   CHECK_FALSE(disk.exists(first_segment));
   crash();
   in_fiber([&] {
-    for (const char* name : {"t-0/00000000000000000000.log", "t-0/00000000000000000009.log", "t-0/log-checkpoint.tmp"}) {
+    for (const char* name : {"t-0/00000000000000000000.log", "t-0/00000000000000000009.log",
+                             "t-0/log-checkpoint.tmp"}) {
       REQUIRE(disk.open(name, OpenMode::create, no_deadline).has_value());
     }
   });
@@ -259,11 +284,13 @@ TEST_CASE_METHOD(LogFixture,
   REQUIRE(open(LogOpen::existing).has_value());
   CHECK(log->log_start() == 2);
   CHECK(log->log_end() == 6);
-  CHECK(disk.paths() == std::vector<std::string>{"t-0/00000000000000000002.log", "t-0/00000000000000000004.log",
-                                                 "t-0/leader-epoch-checkpoint", "t-0/log-checkpoint"});
+  CHECK(disk.paths() ==
+        std::vector<std::string>{"t-0/00000000000000000002.log", "t-0/00000000000000000004.log",
+                                 "t-0/leader-epoch-checkpoint", "t-0/log-checkpoint"});
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: kept bytes above the recovery point are written and synced again") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: kept bytes above the recovery point are written and synced again") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
   disk.fail_next(DiskCall::sync, Errc::io_error);
@@ -275,7 +302,9 @@ TEST_CASE_METHOD(LogFixture, "recovery: kept bytes above the recovery point are 
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: epochs come back from the batches, and from the checkpoint those without a batch") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: epochs come back from the batches, and from the checkpoint those without a batch") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch(), 1).has_value());
   REQUIRE(append_stable(make_batch(), 3).has_value());
@@ -291,12 +320,15 @@ TEST_CASE_METHOD(LogFixture, "recovery: epochs come back from the batches, and f
 }
 
 namespace {
-constexpr std::size_t epoch_byte = 15;       // the lowest of a batch's leader epoch, which no checksum covers
+// the lowest of a batch's leader epoch, which no checksum covers
+constexpr std::size_t epoch_byte = 15;
 constexpr std::size_t base_offset_byte = 7;  // and of its base offset
 constexpr std::size_t one_batch_bytes = 81;  // what make_batch() makes
 }  // namespace
 
-TEST_CASE_METHOD(LogFixture, "recovery: a batch is believed its leader epoch only as far as the epoch file has it") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: a batch is believed its leader epoch only as far as the epoch file has it") {
   REQUIRE(lead(2).has_value());
   for (int i = 0; i < 3; ++i) REQUIRE(append_stable(make_batch(), 2).has_value());
   SECTION("above the recovery point the log ends before it") {
@@ -321,7 +353,8 @@ TEST_CASE_METHOD(LogFixture, "recovery: a batch is believed its leader epoch onl
   }
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a follower has an epoch on the disk before the first batch of it") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: a follower has an epoch on the disk before the first batch of it") {
   REQUIRE(lead(2).has_value());
   Slice theirs = make_batch();
   in_fiber([&] {
@@ -344,17 +377,24 @@ TEST_CASE_METHOD(LogFixture, "log: rot in what no checksum covers is found when 
     disk.bytes_of(first_segment)[epoch_byte] = 1;
     CHECK(read(0).error() == Errc::corrupt);
   }
-  SECTION("the base offset of the batch that is asked for, where the rotten one still holds the offset") {
-    REQUIRE(read(0, {INT64_MAX, 1, true})->next_offset == 4);  // the next read goes on from there without a search
+  SECTION(
+      "the base offset of the batch that is asked for, where the rotten one still holds the "
+      "offset") {
+    // the next read goes on from there without a search
+    REQUIRE(read(0, {INT64_MAX, 1, true})->next_offset == 4);
     disk.bytes_of(first_segment)[one_batch_bytes + base_offset_byte] = 3;
     CHECK(read(4).error() == Errc::corrupt);
   }
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: a segment is as old as its first batch, however often the broker is started again") {
+TEST_CASE_METHOD(
+    LogFixture,
+    "recovery: a segment is as old as its first batch, however often the broker is started again") {
   config.segment_ms = 3'600'000;
   REQUIRE(open().has_value());
-  const auto append_now = [&] { REQUIRE(append_stable(make_batch(1, 20, to_unix_ms(clock.wall_now()))).has_value()); };
+  const auto append_now = [&] {
+    REQUIRE(append_stable(make_batch(1, 20, to_unix_ms(clock.wall_now()))).has_value());
+  };
   append_now();
   for (int i = 0; i < 3; ++i) {
     pass(std::chrono::minutes(25));
@@ -364,7 +404,9 @@ TEST_CASE_METHOD(LogFixture, "recovery: a segment is as old as its first batch, 
   }
 }
 
-TEST_CASE_METHOD(LogFixture, "recovery: settings that let a live log acknowledge from the page cache are noted before it does") {
+TEST_CASE_METHOD(LogFixture,
+                 "recovery: settings that let a live log acknowledge from the page cache are noted "
+                 "before it does") {
   REQUIRE(open().has_value());
   LogConfig careless = config;
   careless.flush_messages = 1000;

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::size_t batch_bytes = 81;
 
-/// Six batches of one record each; the index knows where 0 and 3 begin. Nothing is read from memory.
+/// Six batches of one record each; the index knows where 0 and 3 begin. Nothing is read from
+/// memory.
 struct RepairFixture : LogFixture {
   std::vector<std::uint8_t> good;
 
@@ -22,7 +23,8 @@ struct RepairFixture : LogFixture {
 
   void fill() {
     REQUIRE(lead(1).has_value());
-    for (std::uint8_t i = 0; i < 6; ++i) REQUIRE(append_stable(make_batch(1, 20, 1000 + i, i), 1).has_value());
+    for (std::uint8_t i = 0; i < 6; ++i)
+      REQUIRE(append_stable(make_batch(1, 20, 1000 + i, i), 1).has_value());
     good = disk.bytes_of(first_segment);
     REQUIRE(good.size() == 6 * batch_bytes);
   }
@@ -51,9 +53,10 @@ Slice other_batch(std::int64_t offset, std::int32_t epoch, std::size_t body_byte
 
 }  // namespace
 
-TEST_CASE_METHOD(RepairFixture, "repair: a batch that has rotted is written again from another copy, durably") {
-  const std::size_t byte =
-      GENERATE(as<std::size_t>(), 0, 7, 8, 11, 15, 16, 17, 21, 26, 35, 60, 80);  // fields of the header, and the records
+TEST_CASE_METHOD(RepairFixture,
+                 "repair: a batch that has rotted is written again from another copy, durably") {
+  // fields of the header, and the records
+  const std::size_t byte = GENERATE(as<std::size_t>(), 0, 7, 8, 11, 15, 16, 17, 21, 26, 35, 60, 80);
   const bool whole_stretch = GENERATE(false, true);
   fill();
   rot(4, byte);
@@ -73,7 +76,9 @@ TEST_CASE_METHOD(RepairFixture, "repair: a batch that has rotted is written agai
   CHECK(offsets_from(0).size() == 6);
 }
 
-TEST_CASE_METHOD(RepairFixture, "repair: the beginning of a stretch is enough, where the rest is not committed yet") {
+TEST_CASE_METHOD(
+    RepairFixture,
+    "repair: the beginning of a stretch is enough, where the rest is not committed yet") {
   fill();
   rot(3, 70);
   CHECK(repair(copy(3, 4)).value());
@@ -85,13 +90,15 @@ TEST_CASE_METHOD(RepairFixture, "repair: only the batches that were written here
   rot(4, 70);
   const std::vector<std::pair<Slice, std::string>> copies{
       {Slice(), "no batch"},
-      {Slice::copy_of("something else, and long enough to hold the header of a batch of records"), "no batch"},
+      {Slice::copy_of("something else, and long enough to hold the header of a batch of records"),
+       "no batch"},
       {other_batch(6, 1), "does not hold"},
       {copy(3, 5) + copy(5, 6).part(0, 70), "cut off"},
       {copy(3, 4) + copy(5, 6), "do not follow"},
       {other_batch(3, 0) + copy(4, 6), "another leader epoch"},
       {other_batch(3, 2) + copy(4, 6), "another leader epoch"},
-      {Slice::copy_of(Bytes(disk.bytes_of(first_segment)).subspan(3 * batch_bytes)), "wrong checksum"},
+      {Slice::copy_of(Bytes(disk.bytes_of(first_segment)).subspan(3 * batch_bytes)),
+       "wrong checksum"},
       {other_batch(3, 1, 19) + copy(4, 6), "another length"},
       {other_batch(3, 1, 21) + copy(4, 6), "another length"},
       {copy(2, 4), "another length"},
@@ -116,12 +123,14 @@ TEST_CASE_METHOD(RepairFixture, "repair: nothing is written where nothing is dif
 }
 
 TEST_CASE_METHOD(RepairFixture,
-                 "repair: a disk that fails again fences the log, one that is full or refuses all changes does not") {
-  const auto [call, error, fences] = GENERATE(table<DiskCall, Errc, bool>({{DiskCall::write, Errc::io_error, true},
-                                                                           {DiskCall::write, Errc::timed_out, true},
-                                                                           {DiskCall::sync, Errc::io_error, true},
-                                                                           {DiskCall::write, Errc::no_space, false},
-                                                                           {DiskCall::open, Errc::read_only, false}}));
+                 "repair: a disk that fails again fences the log, one that is full or refuses all "
+                 "changes does not") {
+  const auto [call, error, fences] =
+      GENERATE(table<DiskCall, Errc, bool>({{DiskCall::write, Errc::io_error, true},
+                                            {DiskCall::write, Errc::timed_out, true},
+                                            {DiskCall::sync, Errc::io_error, true},
+                                            {DiskCall::write, Errc::no_space, false},
+                                            {DiskCall::open, Errc::read_only, false}}));
   fill();
   config.segment_bytes = 100;  // so that the next batch closes this segment
   crash();
@@ -135,7 +144,8 @@ TEST_CASE_METHOD(RepairFixture,
   if (!fences) CHECK(repair(copy(3, 6)).value());
 }
 
-TEST_CASE_METHOD(RepairFixture, "repair: an index that was made from damaged headers is made again") {
+TEST_CASE_METHOD(RepairFixture,
+                 "repair: an index that was made from damaged headers is made again") {
   fill();
   in_fiber([&] { REQUIRE(log->close().has_value()); });
   rot(4, 36);  // the greatest timestamp of all, as it seems
@@ -151,13 +161,16 @@ TEST_CASE_METHOD(RepairFixture, "repair: an index that was made from damaged hea
   CHECK((*newest)->batch_offset == 5);
 }
 
-TEST_CASE_METHOD(RepairFixture, "repair: a check looks at the disk, whatever is in memory, and goes on past damage") {
+TEST_CASE_METHOD(
+    RepairFixture,
+    "repair: a check looks at the disk, whatever is in memory, and goes on past damage") {
   config.tail_cache_bytes = 1 << 20;
   fill();
   rot(1, 70);
   std::vector<std::int64_t> positions;
   in_fiber([&] {
-    for (std::int64_t offset = 0; offset < log->durable_end(); positions.push_back(offset)) offset = log->scrub(offset, 1).value();
+    for (std::int64_t offset = 0; offset < log->durable_end(); positions.push_back(offset))
+      offset = log->scrub(offset, 1).value();
   });
   CHECK(positions == std::vector<std::int64_t>{1, 3, 4, 5, 6});
   REQUIRE(log->has_damage());

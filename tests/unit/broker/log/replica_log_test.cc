@@ -34,7 +34,8 @@ struct ReplicaLogFixture : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: one that starts over is empty elsewhere, durably, and goes on from there") {
+TEST_CASE_METHOD(ReplicaLogFixture,
+                 "log: one that starts over is empty elsewhere, durably, and goes on from there") {
   config.segment_bytes = 200;
   const std::int64_t elsewhere = GENERATE(as<std::int64_t>(), 0, 2, 1000, 5'000'000'000);
   REQUIRE(open().has_value());
@@ -53,7 +54,8 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: one that starts over is empty elsewher
 }
 
 TEST_CASE_METHOD(ReplicaLogFixture,
-                 "log: a power cut anywhere in a start-over leaves a log that can be opened, and says what it lacks") {
+                 "log: a power cut anywhere in a start-over leaves a log that can be opened, and "
+                 "says what it lacks") {
   const bool has_checkpoint = GENERATE(false, true);  // of what it held
   for (int calls = 0; calls < 14; ++calls) {
     ReplicaLogFixture attempt;
@@ -61,7 +63,8 @@ TEST_CASE_METHOD(ReplicaLogFixture,
     REQUIRE(attempt.open().has_value());
     for (std::int64_t i = 0; i < 3; ++i) REQUIRE(attempt.follow(attempt.led(i)).has_value());
     attempt.log->note_high_watermark(3);
-    if (has_checkpoint) attempt.in_fiber([&] { REQUIRE(attempt.log->write_checkpoint().has_value()); });
+    if (has_checkpoint)
+      attempt.in_fiber([&] { REQUIRE(attempt.log->write_checkpoint().has_value()); });
     attempt.disk.syncs_left = calls + 1;
     attempt.world.spawn_root("start over", [&] { (void)attempt.log->start_over_at(1000); });
     attempt.settle();
@@ -78,7 +81,9 @@ TEST_CASE_METHOD(ReplicaLogFixture,
   }
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: an empty one that starts inside of its leader's batch takes the whole batch") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: an empty one that starts inside of its leader's batch takes the whole batch") {
   REQUIRE(open().has_value());
   REQUIRE(start_over(3).has_value());
   CHECK(follow(led(4, 2)).has_error());
@@ -93,7 +98,8 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: an empty one that starts inside of its
 
 namespace {
 
-/// A log that starts at 3, and the batch of its leader that holds this offset, from 1 to 5: producer 7's first.
+/// A log that starts at 3, and the batch of its leader that holds this offset, from 1 to 5:
+/// producer 7's first.
 struct InsideFixture : ReplicaLogFixture {
   InsideFixture() {
     REQUIRE(open().has_value());
@@ -110,7 +116,8 @@ struct InsideFixture : ReplicaLogFixture {
 }  // namespace
 
 TEST_CASE_METHOD(InsideFixture,
-                 "log: a full disk takes back the batch that the log starts inside of, and what was known of its producer") {
+                 "log: a full disk takes back the batch that the log starts inside of, and what "
+                 "was known of its producer") {
   disk.fail_next(DiskCall::write, Errc::no_space);
   CHECK(follow_first().error() == Errc::no_space);
   CHECK(log->log_end() == 3);
@@ -120,7 +127,9 @@ TEST_CASE_METHOD(InsideFixture,
   CHECK(knows_producer());
 }
 
-TEST_CASE_METHOD(InsideFixture, "log: it is cut back to its start inside of a batch, and goes on with that batch or another") {
+TEST_CASE_METHOD(
+    InsideFixture,
+    "log: it is cut back to its start inside of a batch, and goes on with that batch or another") {
   REQUIRE(follow_first().has_value());
   in_fiber([&] {
     REQUIRE(log->write_checkpoint().has_value());
@@ -142,16 +151,19 @@ TEST_CASE_METHOD(InsideFixture, "log: it is cut back to its start inside of a ba
   }
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture,
-                 "log: one that is cut to its start inside of a batch goes on, whatever lay before that batch") {
-  const bool own_file = GENERATE(false, true);  // has that batch, and the file before it could not be removed
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: one that is cut to its start inside of a batch goes on, whatever lay before that batch") {
+  // has that batch, and the file before it could not be removed
+  const bool own_file = GENERATE(false, true);
   const bool power_cut = GENERATE(false, true);
   const std::int64_t next = GENERATE(2, 4);  // that batch, or another
   if (own_file) config.segment_bytes = 200;  // two batches
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < 2; ++i) REQUIRE(follow(led(i)).has_value());
   REQUIRE(follow(led(2, 5)).has_value());
-  if (own_file) log->on_progress([&] { disk.fail_next(DiskCall::rename, Errc::io_error); });  // the start is noted by then
+  // the start is noted by then
+  if (own_file) log->on_progress([&] { disk.fail_next(DiskCall::rename, Errc::io_error); });
   in_fiber([&] { REQUIRE(log->delete_records_before(4, 7).has_value()); });
   log->on_progress({});
   REQUIRE(log->segment_count() == (own_file ? 2u : 1u));
@@ -165,14 +177,17 @@ TEST_CASE_METHOD(ReplicaLogFixture,
   CHECK(offsets_from(4) == std::vector<std::int64_t>{next});
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: where it starts is sure before anything is written, also when that fills two files") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: where it starts is sure before anything is written, also when that fills two files") {
   config.segment_bytes = 100;  // one batch
   REQUIRE(open().has_value());
   Result<> started;
   disk.syncs_pass.reset();
   world.spawn_root("start over", [&] { started = log->start_over_at(1000); });
   settle();  // The new log start is about to be saved.
-  disk.fail_next(DiskCall::sync_dir, Errc::no_space);  // The sync fails after the new checkpoint has replaced the old checkpoint.
+  // The sync fails after the new checkpoint has replaced the old checkpoint.
+  disk.fail_next(DiskCall::sync_dir, Errc::no_space);
   disk.syncs_pass.set();
   settle();
   REQUIRE(started.error() == Errc::no_space);
@@ -182,9 +197,9 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: where it starts is sure before anythin
   CHECK(offsets_from(0) == std::vector<std::int64_t>{0, 1});
 }
 
-TEST_CASE_METHOD(
-    ReplicaLogFixture,
-    "log: one that retention has emptied takes a batch from before its start, and knows the epoch in which it ended") {
+TEST_CASE_METHOD(ReplicaLogFixture,
+                 "log: one that retention has emptied takes a batch from before its start, and "
+                 "knows the epoch in which it ended") {
   config.retention_ms = config.retention_grace_ms = 1000;
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < 3; ++i) REQUIRE(follow(led(i)).has_value());
@@ -196,8 +211,9 @@ TEST_CASE_METHOD(
   CHECK(offsets_from(3) == std::vector<std::int64_t>{1});
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture,
-                 "log: one that finds no space to note that it is to be cut stays as it is, and can try again") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: one that finds no space to note that it is to be cut stays as it is, and can try again") {
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < 5; ++i) REQUIRE(follow(led(i)).has_value());
   in_fiber([&] {
@@ -213,7 +229,9 @@ TEST_CASE_METHOD(ReplicaLogFixture,
   CHECK(log->log_end() == 3);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: one that is cut at its end forgets an epoch that it has led without a batch") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: one that is cut at its end forgets an epoch that it has led without a batch") {
   REQUIRE(open().has_value());
   REQUIRE(follow(led(0)).has_value());
   in_fiber([&] {
@@ -223,8 +241,11 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: one that is cut at its end forgets an 
   CHECK(log->latest_epoch() == 0);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: one that finds no space to start over stays as it is, or empty, and can try again") {
-  const std::int64_t before = GENERATE(0, 5);  // of an empty one nothing is promised that would have to be taken back first
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: one that finds no space to start over stays as it is, or empty, and can try again") {
+  // of an empty one nothing is promised that would have to be taken back first
+  const std::int64_t before = GENERATE(0, 5);
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < before; ++i) REQUIRE(follow(led(i)).has_value());
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
@@ -258,8 +279,9 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: half of that batch is no damage, only 
   CHECK_FALSE(report.damaged);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture,
-                 "log: one that ends below its noted watermark is damaged, until the damage has been reported") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: one that ends below its noted watermark is damaged, until the damage has been reported") {
   REQUIRE(open().has_value());
   REQUIRE(follow(led(0)).has_value());
   crash();
@@ -277,15 +299,17 @@ TEST_CASE_METHOD(ReplicaLogFixture,
   CHECK_FALSE(report.damaged);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: that it is damaged is noted so that a power cut does not undo it") {
+TEST_CASE_METHOD(ReplicaLogFixture,
+                 "log: that it is damaged is noted so that a power cut does not undo it") {
   REQUIRE(open().has_value());
   in_fiber([&] { REQUIRE(log->note_damage().has_value()); });
   REQUIRE(reopen_after_power_loss().has_value());
   CHECK(report.damaged);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture,
-                 "log: what others were given is not taken back when the disk is full, the log fails instead") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: what others were given is not taken back when the disk is full, the log fails instead") {
   const bool shared = GENERATE(false, true);
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch()).has_value());
@@ -298,10 +322,13 @@ TEST_CASE_METHOD(ReplicaLogFixture,
   CHECK(log->fenced() == shared);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: an epoch that may have been noted, and was given up, does not outlive the next batch") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: an epoch that may have been noted, and was given up, does not outlive the next batch") {
   REQUIRE(open().has_value());
   REQUIRE(follow(led(0)).has_value());
-  disk.fail_next(DiskCall::sync_dir, Errc::io_error);  // The sync fails after the new file has replaced the old file.
+  // The sync fails after the new file has replaced the old file.
+  disk.fail_next(DiskCall::sync_dir, Errc::io_error);
   in_fiber([&] { CHECK(log->begin_epoch(4).has_error()); });
   REQUIRE(follow(led(1)).has_value());
   crash();
@@ -309,7 +336,9 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: an epoch that may have been noted, and
   CHECK(log->log_end() == 2);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: a recovery point that may have been noted is lowered when the log is cut below it") {
+TEST_CASE_METHOD(
+    ReplicaLogFixture,
+    "log: a recovery point that may have been noted is lowered when the log is cut below it") {
   REQUIRE(open().has_value());
   for (std::int64_t i = 0; i < 3; ++i) REQUIRE(follow(led(i)).has_value());
   disk.fail_next(DiskCall::sync_dir, Errc::io_error);
@@ -322,7 +351,8 @@ TEST_CASE_METHOD(ReplicaLogFixture, "log: a recovery point that may have been no
   CHECK(log->log_end() == 1);
 }
 
-TEST_CASE_METHOD(ReplicaLogFixture, "log: an epoch that could not be noted is noted at the next attempt") {
+TEST_CASE_METHOD(ReplicaLogFixture,
+                 "log: an epoch that could not be noted is noted at the next attempt") {
   REQUIRE(open().has_value());
   disk.fail_next(DiskCall::sync, Errc::no_space);
   in_fiber([&] {

@@ -77,8 +77,10 @@ class ScriptedDisk : public Disk {
     TRY(maybe_fail(DiskCall::open));
     const auto found = names_.find(std::string(path));
     if (found == names_.end()) {
-      if (mode == OpenMode::read || mode == OpenMode::write) return Error(Errc::not_found, std::string(path));
-      if (!directories_.contains(std::string(parent_path(path)))) return Error(Errc::not_found, std::string(parent_path(path)));
+      if (mode == OpenMode::read || mode == OpenMode::write)
+        return Error(Errc::not_found, std::string(path));
+      if (!directories_.contains(std::string(parent_path(path))))
+        return Error(Errc::not_found, std::string(parent_path(path)));
       names_[std::string(path)] = std::make_shared<Inode>();
     } else if (mode == OpenMode::create_new) {
       return Error(Errc::already_exists, std::string(path));
@@ -87,7 +89,8 @@ class ScriptedDisk : public Disk {
   }
   Result<> rename(std::string_view from, std::string_view to, Time) override {
     TRY(maybe_fail(DiskCall::rename));
-    if (directories_.contains(std::string(from))) return rename_directory(std::string(from), std::string(to));
+    if (directories_.contains(std::string(from)))
+      return rename_directory(std::string(from), std::string(to));
     const auto found = names_.find(std::string(from));
     if (found == names_.end()) return Error(Errc::not_found, std::string(from));
     names_[std::string(to)] = found->second;
@@ -100,11 +103,13 @@ class ScriptedDisk : public Disk {
     return {};
   }
   Result<> create_directory(std::string_view path, Time) override {
-    if (!directories_.insert(std::string(path)).second) return Error(Errc::already_exists, std::string(path));
+    if (!directories_.insert(std::string(path)).second)
+      return Error(Errc::already_exists, std::string(path));
     return {};
   }
   Result<> remove_directory(std::string_view path, Time) override {
-    if (directories_.erase(std::string(path)) == 0) return Error(Errc::not_found, std::string(path));
+    if (directories_.erase(std::string(path)) == 0)
+      return Error(Errc::not_found, std::string(path));
     return {};
   }
   Result<std::vector<DirectoryEntry>> list(std::string_view path, Time) override {
@@ -121,7 +126,8 @@ class ScriptedDisk : public Disk {
   }
   Result<> sync_dir(std::string_view path, Time) override {
     TRY(maybe_fail(DiskCall::sync_dir));
-    std::erase_if(durable_names_, [&](const auto& entry) { return parent_path(entry.first) == path; });
+    std::erase_if(durable_names_,
+                  [&](const auto& entry) { return parent_path(entry.first) == path; });
     for (const auto& [name, inode] : names_) {
       if (parent_path(name) == path) durable_names_[name] = inode;
     }
@@ -148,7 +154,8 @@ class ScriptedDisk : public Disk {
       TRY(disk_.maybe_fail(DiskCall::read));
       const auto& bytes = inode_->cached;
       const std::size_t from = std::min<std::size_t>(offset, bytes.size());
-      Slice found = Slice::copy_of(Bytes(bytes).subspan(from, std::min(count, bytes.size() - from)));
+      Slice found =
+          Slice::copy_of(Bytes(bytes).subspan(from, std::min(count, bytes.size() - from)));
       if (std::exchange(disk_.hold_next_read, false)) TRY(disk_.held_read_passes.wait());
       return found;
     }
@@ -184,7 +191,8 @@ class ScriptedDisk : public Disk {
       ++disk_.syncs;
       inode_->durable = covered;
       const auto at = [&](std::size_t offset) {
-        return inode_->durable.begin() + static_cast<std::ptrdiff_t>(std::min(offset, covered.size()));
+        return inode_->durable.begin() +
+               static_cast<std::ptrdiff_t>(std::min(offset, covered.size()));
       };
       if (inode_->dropped_from < inode_->dropped_to) {
         std::fill(at(inode_->dropped_from), at(inode_->dropped_to), std::uint8_t{0});
@@ -194,7 +202,8 @@ class ScriptedDisk : public Disk {
     Result<> truncate(std::uint64_t size, Time) override {
       TRY(disk_.maybe_fail(DiskCall::truncate));
       inode_->cached.resize(size);
-      inode_->dropped_to = std::min<std::size_t>(inode_->dropped_to, size);  // what is written there now is new
+      // what is written there now is new
+      inode_->dropped_to = std::min<std::size_t>(inode_->dropped_to, size);
       return {};
     }
     Result<std::uint64_t> size() override { return inode_->cached.size(); }
@@ -218,7 +227,8 @@ class ScriptedDisk : public Disk {
     directories_.erase(from);
     directories_.insert(to);
     std::map<std::string, InodePtr> moved;
-    for (const auto& [name, inode] : names_) moved[name.starts_with(from + "/") ? to + name.substr(from.size()) : name] = inode;
+    for (const auto& [name, inode] : names_)
+      moved[name.starts_with(from + "/") ? to + name.substr(from.size()) : name] = inode;
     names_ = std::move(moved);
     return {};
   }

@@ -19,10 +19,13 @@ struct TransactionLog : LogFixture {
   std::int64_t watermark = 0;
 
   void write(std::int64_t producer, Kind kind) {
-    protocol::BatchBuilder data({.producer_id = producer, .producer_epoch = 0, .base_sequence = 0, .transactional = true});
+    protocol::BatchBuilder data(
+        {.producer_id = producer, .producer_epoch = 0, .base_sequence = 0, .transactional = true});
     data.append(1000, std::nullopt, std::nullopt);
-    const Slice marker = protocol::marker_batch(producer, 0, {kind == Kind::commit, 3, 40}, 1000).bytes();
-    if (append_stable(kind == Kind::data ? std::move(data).build().value() : marker)) model.push_back({producer, kind});
+    const Slice marker =
+        protocol::marker_batch(producer, 0, {kind == Kind::commit, 3, 40}, 1000).bytes();
+    if (append_stable(kind == Kind::data ? std::move(data).build().value() : marker))
+      model.push_back({producer, kind});
   }
 
   const Written& at(std::int64_t offset) const { return model[static_cast<std::size_t>(offset)]; }
@@ -36,7 +39,8 @@ struct TransactionLog : LogFixture {
   void compare() {
     REQUIRE(log->log_end() == std::ssize(model));
     std::int64_t stable = watermark;
-    bool open_at_start = false;  // a cut may forget that, since it reads producers back from what is not deleted
+    // a cut may forget that, since it reads producers back from what is not deleted
+    bool open_at_start = false;
     for (std::int64_t offset = 0; offset < std::ssize(model); ++offset) {
       if (at(offset).kind != Kind::data) continue;
       const std::int64_t marker = marker_after(offset);
@@ -46,7 +50,8 @@ struct TransactionLog : LogFixture {
       }
       if (marker >= watermark) stable = std::min(stable, offset);
       const bool aborted = marker != INT64_MAX && at(marker).kind == Kind::abort;
-      REQUIRE((log->producers().transactions().aborted_at(at(offset).producer, offset) != nullptr) == aborted);
+      REQUIRE((log->producers().transactions().aborted_at(at(offset).producer, offset) !=
+               nullptr) == aborted);
     }
     const std::int64_t found = log->last_stable_offset(watermark);
     if (!open_at_start || found != log->log_start()) REQUIRE(found == stable);
@@ -59,8 +64,12 @@ struct TransactionLog : LogFixture {
       case 0: return log->note_high_watermark(watermark = above);
       case 1: return in_fiber([&] { log->write_checkpoint().value(); });
       case 2: return reopen_after_power_loss().value();
-      case 3: return in_fiber([&] { log->delete_records_before(random.between(0, watermark), watermark).value(); });
-      case 4: model.resize(static_cast<std::size_t>(above)); return in_fiber([&] { log->truncate_to(above).value(); });
+      case 3:
+        return in_fiber(
+            [&] { log->delete_records_before(random.between(0, watermark), watermark).value(); });
+      case 4:
+        model.resize(static_cast<std::size_t>(above));
+        return in_fiber([&] { log->truncate_to(above).value(); });
       case 5: return write(producer, Kind::commit);
       case 6:
       case 7: return write(producer, Kind::abort);
@@ -71,7 +80,9 @@ struct TransactionLog : LogFixture {
 
 }  // namespace
 
-TEST_CASE("transactions: the last stable offset and the aborted records follow the log through cuts, deletions and power cuts") {
+TEST_CASE(
+    "transactions: the last stable offset and the aborted records follow the log through cuts, "
+    "deletions and power cuts") {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     RandomStream random(seed);
     TransactionLog fixture;
@@ -85,11 +96,14 @@ TEST_CASE("transactions: the last stable offset and the aborted records follow t
   }
 }
 
-TEST_CASE_METHOD(TransactionLog, "transactions: a damaged marker is not believed: the file knows better, or the log is refused") {
+TEST_CASE_METHOD(TransactionLog,
+                 "transactions: a damaged marker is not believed: the file knows better, or the "
+                 "log is refused") {
   const bool file_lost = GENERATE(false, true);
   REQUIRE(open().has_value());
   write(1, Kind::data);
-  const std::size_t type_of_marker = disk.bytes_of(first_segment).size() + protocol::batch_header_bytes + 8;
+  const std::size_t type_of_marker =
+      disk.bytes_of(first_segment).size() + protocol::batch_header_bytes + 8;
   write(1, Kind::abort);
   in_fiber([&] { log->close().value(); });
   crash();
@@ -101,7 +115,8 @@ TEST_CASE_METHOD(TransactionLog, "transactions: a damaged marker is not believed
   CHECK(log->producers().find(1)->last_marker == replication::MarkerSource{3, 40});
 }
 
-TEST_CASE("transactions: aborted ones count against the broker's bound until their markers are deleted") {
+TEST_CASE(
+    "transactions: aborted ones count against the broker's bound until their markers are deleted") {
   LogCommons commons;
   commons.aborted_transactions.max = 120;
   TransactionLog fixture;

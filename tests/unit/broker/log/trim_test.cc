@@ -46,7 +46,9 @@ struct TrimFixture : LogFixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(TrimFixture, "retention: by size, whole segments go, none above the high watermark, never the last") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "retention: by size, whole segments go, none above the high watermark, never the last") {
   config.retention_bytes = 2 * 81;
   fill();
   CHECK(retain(3) == 1);
@@ -58,7 +60,9 @@ TEST_CASE_METHOD(TrimFixture, "retention: by size, whole segments go, none above
   CHECK(read(7).error() == Errc::invalid_argument);
 }
 
-TEST_CASE_METHOD(TrimFixture, "retention: with the page cache alone, what does not grow any more is synced, and goes") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "retention: with the page cache alone, what does not grow any more is synced, and goes") {
   config.flush_messages = INT64_MAX;  // as Kafka has it
   config.retention_bytes = 2 * 81;
   fill();
@@ -70,7 +74,8 @@ TEST_CASE_METHOD(TrimFixture, "retention: with the page cache alone, what does n
   CHECK(log->log_start() == 8);
 }
 
-TEST_CASE_METHOD(TrimFixture, "retention: by time, old segments go, the active one too once it is rolled") {
+TEST_CASE_METHOD(TrimFixture,
+                 "retention: by time, old segments go, the active one too once it is rolled") {
   config.retention_ms = 60'000;
   config.retention_grace_ms = 1000;
   fill();
@@ -114,7 +119,8 @@ TEST_CASE_METHOD(TrimFixture, "retention: a wall clock that jumps ahead does not
 }
 
 TEST_CASE_METHOD(TrimFixture,
-                 "retention: a clock that jumps back keeps data longer, and old timestamps are kept for the grace time") {
+                 "retention: a clock that jumps back keeps data longer, and old timestamps are "
+                 "kept for the grace time") {
   config.retention_ms = 60'000;
   config.retention_grace_ms = 5000;
   SECTION("back") {
@@ -133,7 +139,9 @@ TEST_CASE_METHOD(TrimFixture,
   }
 }
 
-TEST_CASE_METHOD(TrimFixture, "retention: removed files are renamed at once and removed after file.delete.delay.ms") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "retention: removed files are renamed at once and removed after file.delete.delay.ms") {
   config.retention_bytes = 0;
   config.file_delete_delay_ms = 5000;
   fill();
@@ -146,13 +154,16 @@ TEST_CASE_METHOD(TrimFixture, "retention: removed files are renamed at once and 
   CHECK_FALSE(disk.exists("t-0/00000000000000000000.log.deleted"));
 }
 
-TEST_CASE_METHOD(TrimFixture, "delete records: the new start is durable before the response, and never above the watermark") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "delete records: the new start is durable before the response, and never above the watermark") {
   fill();
   in_fiber([&] {
     CHECK(log->delete_records_before(6, 5).error() == Errc::invalid_argument);
     CHECK(log->log_start() == 0);
     REQUIRE(log->delete_records_before(5, 10).has_value());
-    REQUIRE(log->delete_records_before(3, 10).has_value());  // Offset 3 is already below the log start.
+    // Offset 3 is already below the log start.
+    REQUIRE(log->delete_records_before(3, 10).has_value());
   });
   CHECK(log->log_start() == 5);
   CHECK(log->segment_count() == 3);
@@ -192,7 +203,9 @@ TEST_CASE_METHOD(TrimFixture, "truncate: the end moves back durably, and appends
   CHECK(offsets_from(0).size() == static_cast<std::size_t>(to + 1));
 }
 
-TEST_CASE_METHOD(TrimFixture, "truncate: with the page cache alone, what is left counts as durable, and is, in every segment") {
+TEST_CASE_METHOD(TrimFixture,
+                 "truncate: with the page cache alone, what is left counts as durable, and is, in "
+                 "every segment") {
   config.flush_messages = 1000;
   fill();
   in_fiber([&] {
@@ -205,7 +218,8 @@ TEST_CASE_METHOD(TrimFixture, "truncate: with the page cache alone, what is left
 }
 
 TEST_CASE_METHOD(TrimFixture,
-                 "truncate: segments after the cut do not come back with a power cut to follow what is appended then") {
+                 "truncate: segments after the cut do not come back with a power cut to follow "
+                 "what is appended then") {
   fill();
   in_fiber([&] { REQUIRE(log->truncate_to(5).has_value()); });
   REQUIRE(append_stable(make_batch()).has_value());
@@ -213,10 +227,13 @@ TEST_CASE_METHOD(TrimFixture,
   CHECK(log->log_end() == 6);
 }
 
-TEST_CASE_METHOD(TrimFixture, "log: a read under way gives nothing that was cut off, or deleted, before it ended") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "log: a read under way gives nothing that was cut off, or deleted, before it ended") {
   config.tail_cache_bytes = 0;
   fill();
-  REQUIRE(read(4, {10, 1, true})->next_offset == 5);  // the next read goes on from there without a search
+  // the next read goes on from there without a search
+  REQUIRE(read(4, {10, 1, true})->next_offset == 5);
   Result<ReadResult> found = Error(Errc::internal);
   disk.hold_next_read = true;
   world.spawn_root("reader", [&] { found = log->read(5, {10, 1 << 20, true}); });
@@ -224,7 +241,9 @@ TEST_CASE_METHOD(TrimFixture, "log: a read under way gives nothing that was cut 
   REQUIRE_FALSE(disk.hold_next_read);
   const bool cut = GENERATE(false, true);
   const Slice another = make_batch(1, 20, 1000, 99);
-  in_fiber([&] { REQUIRE((cut ? log->truncate_to(5) : log->delete_records_before(6, 10)).has_value()); });
+  in_fiber([&] {
+    REQUIRE((cut ? log->truncate_to(5) : log->delete_records_before(6, 10)).has_value());
+  });
   if (cut) REQUIRE(append_stable(another).has_value());
   disk.held_read_passes.set();
   settle();
@@ -240,7 +259,8 @@ TEST_CASE_METHOD(TrimFixture, "log: a search under way takes a cut for no damage
   constexpr std::size_t more_than_is_read_at_once = 300'000;
   config.segment_bytes = 10 * more_than_is_read_at_once;
   REQUIRE(open().has_value());
-  for (int i = 0; i < 4; ++i) REQUIRE(append_stable(make_batch(1, more_than_is_read_at_once, 1000 + i)).has_value());
+  for (int i = 0; i < 4; ++i)
+    REQUIRE(append_stable(make_batch(1, more_than_is_read_at_once, 1000 + i)).has_value());
   Result<std::optional<TimestampPosition>> found = Error(Errc::internal);
   disk.hold_next_read = true;
   world.spawn_root("search", [&] { found = log->find_max_timestamp(3); });
@@ -254,7 +274,9 @@ TEST_CASE_METHOD(TrimFixture, "log: a search under way takes a cut for no damage
   CHECK((*found)->batch_offset == 0);
 }
 
-TEST_CASE_METHOD(TrimFixture, "truncate: inside a batch, the whole batch goes; a cut that fails fences the log") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "truncate: inside a batch, the whole batch goes; a cut that fails fences the log") {
   REQUIRE(open().has_value());
   REQUIRE(append_stable(make_batch(4)).has_value());
   REQUIRE(append_stable(make_batch(4)).has_value());
@@ -280,7 +302,8 @@ TEST_CASE_METHOD(TrimFixture, "truncate: a start that has risen while it waited 
   CHECK(log->log_end() == 10);
 }
 
-TEST_CASE_METHOD(TrimFixture, "delete records: an end that has fallen while it waited is not passed") {
+TEST_CASE_METHOD(TrimFixture,
+                 "delete records: an end that has fallen while it waited is not passed") {
   config.flush_messages = 1000;
   fill();
   const auto [deleted, truncated] = at_once();
@@ -290,7 +313,9 @@ TEST_CASE_METHOD(TrimFixture, "delete records: an end that has fallen while it w
   CHECK(log->log_end() == 4);
 }
 
-TEST_CASE_METHOD(TrimFixture, "by time: the first batch that may hold the timestamp, and the one with the greatest") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "by time: the first batch that may hold the timestamp, and the one with the greatest") {
   config.segment_bytes = 300;
   config.tail_cache_bytes = GENERATE(0, 1 << 20);
   config.index_interval_bytes = GENERATE(0, 100, 100000);
@@ -300,12 +325,14 @@ TEST_CASE_METHOD(TrimFixture, "by time: the first batch that may hold the timest
   const bool restart = GENERATE(false, true);
   if (restart) REQUIRE(reopen_after_power_loss().has_value());
   in_fiber([&] {
-    const auto expect = [&](std::int64_t timestamp, std::int64_t upper, std::optional<std::int64_t> offset) {
+    const auto expect = [&](std::int64_t timestamp, std::int64_t upper,
+                            std::optional<std::int64_t> offset) {
       const auto found = log->find_timestamp(timestamp, upper);
       REQUIRE(found.has_value());
       REQUIRE(found->has_value() == offset.has_value());
       if (offset.has_value()) CHECK((*found)->batch_offset == *offset);
-      if (offset.has_value()) CHECK(read_batch_header((*found)->batch.bytes())->base_offset == *offset);
+      if (offset.has_value())
+        CHECK(read_batch_header((*found)->batch.bytes())->base_offset == *offset);
     };
     expect(0, 8, 0);
     expect(50, 8, 0);
@@ -323,7 +350,8 @@ TEST_CASE_METHOD(TrimFixture, "by time: the first batch that may hold the timest
   });
 }
 
-TEST_CASE_METHOD(TrimFixture, "settings: from the page cache to group commit the stable end does not go back") {
+TEST_CASE_METHOD(TrimFixture,
+                 "settings: from the page cache to group commit the stable end does not go back") {
   config.flush_messages = 1000;
   fill();
   CHECK(log->acknowledgeable_end() == 10);
@@ -338,7 +366,8 @@ TEST_CASE_METHOD(TrimFixture, "settings: from the page cache to group commit the
 }
 
 TEST_CASE_METHOD(TrimFixture,
-                 "settings: from the page cache to group commit one sync is enough, though more is written while it runs") {
+                 "settings: from the page cache to group commit one sync is enough, though more is "
+                 "written while it runs") {
   config.flush_messages = 1000;
   fill();
   LogConfig strict = config;
@@ -361,9 +390,9 @@ TEST_CASE_METHOD(TrimFixture,
   disk.syncs_pass.set();
 }
 
-TEST_CASE_METHOD(
-    TrimFixture,
-    "settings: if there is no space to sync what was acknowledged from the page cache, the log fails, and keeps it") {
+TEST_CASE_METHOD(TrimFixture,
+                 "settings: if there is no space to sync what was acknowledged from the page "
+                 "cache, the log fails, and keeps it") {
   config.flush_messages = 1000;
   fill();
   LogConfig strict = config;
@@ -374,7 +403,9 @@ TEST_CASE_METHOD(
   CHECK(offsets_from(0).size() == 10);
 }
 
-TEST_CASE_METHOD(TrimFixture, "size: how much a read would find is known exactly in memory and about from the index") {
+TEST_CASE_METHOD(
+    TrimFixture,
+    "size: how much a read would find is known exactly in memory and about from the index") {
   config.index_interval_bytes = 0;
   config.tail_cache_bytes = GENERATE(0, 3 * 81, 1 << 20);
   fill();

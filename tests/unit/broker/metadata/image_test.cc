@@ -50,7 +50,8 @@ ClusterImage image_of(const std::vector<Record>& records) {
   return image;
 }
 
-TEST_CASE("metadata: records are read back as they were written, and every cut of them is refused") {
+TEST_CASE(
+    "metadata: records are read back as they were written, and every cut of them is refused") {
   const std::vector<Record> records = a_cluster();
   const Slice bytes = encode(records);
   REQUIRE(decode(bytes).has_value());
@@ -75,9 +76,9 @@ TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each
   all_of_a_partition.partition_epoch = 7;
   all_of_a_partition.recovering = true;
   std::vector<Record> records = a_cluster();
-  for (Record record :
-       std::initializer_list<Record>{SnapshotRecord{9}, all_of_a_broker, RemoveBrokerRecord{3}, all_of_a_partition,
-                                     RemoveTopicRecord{topic_id}, FeatureRecord{"metadata.version", 1}}) {
+  for (Record record : std::initializer_list<Record>{
+           SnapshotRecord{9}, all_of_a_broker, RemoveBrokerRecord{3}, all_of_a_partition,
+           RemoveTopicRecord{topic_id}, FeatureRecord{"metadata.version", 1}}) {
     records.push_back(std::move(record));
   }
   CHECK(decode(encode(records)).value() == records);
@@ -85,9 +86,13 @@ TEST_CASE("metadata: what earlier builds wrote stays readable: the bytes of each
   CHECK(crc32c(encode(records).bytes()) == 0x1cffda03);
 }
 
-TEST_CASE("metadata: a quota has the bytes of the format's page, and the image refuses those that no controller makes") {
-  const ClientQuotaRecord quota{QuotaKind::consumer_byte_rate, {{QuotaScope::named, "u"}, {QuotaScope::by_default}}, 1024};
-  const std::vector<std::uint8_t> bytes{0, 1, 11, 1, 2, 2, 'u', 0, 1, 1, 0, 0, 1, 0, 0, 0x40, 0x90, 0, 0, 0, 0, 0, 0, 0};
+TEST_CASE(
+    "metadata: a quota has the bytes of the format's page, and the image refuses those that no "
+    "controller makes") {
+  const ClientQuotaRecord quota{
+      QuotaKind::consumer_byte_rate, {{QuotaScope::named, "u"}, {QuotaScope::by_default}}, 1024};
+  const std::vector<std::uint8_t> bytes{0, 1, 11, 1,    2,    2, 'u', 0, 1, 1, 0, 0,
+                                        1, 0, 0,  0x40, 0x90, 0, 0,   0, 0, 0, 0, 0};
   CHECK(std::ranges::equal(encode(std::vector<Record>{quota}).bytes(), bytes));
   ClusterImage image;
   CHECK_FALSE(image.apply(ClientQuotaRecord{quota.kind, quota.entity, 0}).has_value());
@@ -96,7 +101,8 @@ TEST_CASE("metadata: a quota has the bytes of the format's page, and the image r
   CHECK(image.apply(quota).has_value());
 }
 
-TEST_CASE("metadata: more than a message of a client may hold is read back, since it is committed") {
+TEST_CASE(
+    "metadata: more than a message of a client may hold is read back, since it is committed") {
   PartitionRecord large = partition(0);
   large.replicas.assign(codec::max_array_elements + 1, 1);
   const Result<std::vector<Record>> read = decode(encode(std::vector<Record>{large}));
@@ -104,7 +110,9 @@ TEST_CASE("metadata: more than a message of a client may hold is read back, sinc
   CHECK((read->front() == Record(large)));
 }
 
-TEST_CASE("metadata: records of a later version, of an unknown type, or with bytes after them are refused") {
+TEST_CASE(
+    "metadata: records of a later version, of an unknown type, or with bytes after them are "
+    "refused") {
   std::vector<Record> records{ProducerIdsRecord{7}};
   const Slice good = encode(records);
   const auto changed = [&](std::size_t at, std::uint8_t value) {
@@ -121,7 +129,8 @@ TEST_CASE("metadata: records of a later version, of an unknown type, or with byt
 
 TEST_CASE("metadata: the worked example of the format page") {
   const std::vector<Record> records{ProducerIdsRecord{1000}};
-  const std::vector<std::uint8_t> bytes{0x00, 0x01, 0x07, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x03, 0xe8, 0x00};
+  const std::vector<std::uint8_t> bytes{0x00, 0x01, 0x07, 0x00, 0x00, 0x00,
+                                        0x00, 0x00, 0x00, 0x03, 0xe8, 0x00};
   CHECK(std::ranges::equal(encode(records).bytes(), bytes));
 }
 
@@ -148,18 +157,19 @@ TEST_CASE("metadata: a record that does not fit is refused and changes nothing")
   back.leader_epoch = -1;
   PartitionRecord stray = partition(0);
   stray.topic_id = Uuid::of(5, 5);
-  const std::vector<Record> misfits{stale,
-                                    gap,
-                                    back,
-                                    stray,
-                                    broker(2, 0),
-                                    RemoveBrokerRecord{9},
-                                    TopicRecord{topic_id, "other"},
-                                    TopicRecord{Uuid::of(3, 3), "orders"},
-                                    RemoveTopicRecord{Uuid::of(4, 4)},
-                                    ConfigRecord{ConfigScope::topic, "orders", "segment.ms", std::nullopt},
-                                    ProducerIdsRecord{999},
-                                    SnapshotRecord{4}};
+  const std::vector<Record> misfits{
+      stale,
+      gap,
+      back,
+      stray,
+      broker(2, 0),
+      RemoveBrokerRecord{9},
+      TopicRecord{topic_id, "other"},
+      TopicRecord{Uuid::of(3, 3), "orders"},
+      RemoveTopicRecord{Uuid::of(4, 4)},
+      ConfigRecord{ConfigScope::topic, "orders", "segment.ms", std::nullopt},
+      ProducerIdsRecord{999},
+      SnapshotRecord{4}};
   const ClusterImage before = image;
   for (const Record& record : misfits) {
     INFO(to_string(record));

@@ -14,12 +14,15 @@ using Counts = std::map<std::pair<ChangeKind, metadata::BrokerId>, std::int64_t>
 struct ChangingCluster {
   explicit ChangingCluster(std::int32_t partitions) {
     config.node_id = 2;
-    std::vector<metadata::Record> records{broker(1, false), broker(2, false), broker(3, false), metadata::TopicRecord{id, "t"}};
-    for (std::int32_t index = 0; index < partitions; ++index) records.emplace_back(partition(index, 1, {1, 2, 3}));
+    std::vector<metadata::Record> records{broker(1, false), broker(2, false), broker(3, false),
+                                          metadata::TopicRecord{id, "t"}};
+    for (std::int32_t index = 0; index < partitions; ++index)
+      records.emplace_back(partition(index, 1, {1, 2, 3}));
     commit(records);
   }
 
-  static metadata::BrokerRecord broker(metadata::BrokerId broker_id, bool fenced, bool shutting_down = false) {
+  static metadata::BrokerRecord broker(metadata::BrokerId broker_id, bool fenced,
+                                       bool shutting_down = false) {
     metadata::BrokerRecord record;
     record.broker_id = broker_id;
     record.fenced = fenced;
@@ -27,7 +30,8 @@ struct ChangingCluster {
     return record;
   }
 
-  metadata::PartitionRecord partition(std::int32_t index, metadata::BrokerId leader, std::vector<metadata::BrokerId> isr) {
+  metadata::PartitionRecord partition(std::int32_t index, metadata::BrokerId leader,
+                                      std::vector<metadata::BrokerId> isr) {
     metadata::PartitionRecord record;
     record.topic_id = id;
     record.partition = index;
@@ -58,7 +62,8 @@ struct ChangingCluster {
 TEST_CASE("cluster changes: the failover of 10,000 partitions is three summaries") {
   ChangingCluster cluster(10'000);
   std::vector<metadata::Record> records;
-  for (std::int32_t index = 0; index < 10'000; ++index) records.emplace_back(cluster.partition(index, 2 + index % 2, {2, 3}));
+  for (std::int32_t index = 0; index < 10'000; ++index)
+    records.emplace_back(cluster.partition(index, 2 + index % 2, {2, 3}));
   records.emplace_back(ChangingCluster::broker(1, true));
   CHECK(cluster.commit(records) == Counts{{{ChangeKind::broker_fenced, 1}, 1},
                                           {{ChangeKind::leader_moved, 1}, 10'000},
@@ -73,18 +78,22 @@ TEST_CASE("cluster changes: the failover of 10,000 partitions is three summaries
 }
 
 TEST_CASE("cluster changes: a broker that has asked to leave is not reported as a failure") {
-  CHECK(ChangingCluster(0).commit({ChangingCluster::broker(1, false, true), ChangingCluster::broker(1, true)}) ==
+  CHECK(ChangingCluster(0).commit(
+            {ChangingCluster::broker(1, false, true), ChangingCluster::broker(1, true)}) ==
         Counts{{{ChangeKind::broker_leaving, 1}, 1}, {{ChangeKind::broker_left, 1}, 1}});
 }
 
 TEST_CASE("cluster changes: the minimum of in-sync replicas is that of the topic") {
   ChangingCluster cluster(1);
-  cluster.commit({metadata::ConfigRecord{metadata::ConfigScope::topic, "t", "min.insync.replicas", "3"}});
+  cluster.commit(
+      {metadata::ConfigRecord{metadata::ConfigScope::topic, "t", "min.insync.replicas", "3"}});
   CHECK(cluster.commit({cluster.partition(0, 1, {1, 2})}) ==
-        Counts{{{ChangeKind::isr_shrank, 3}, 1}, {{ChangeKind::below_min_isr, metadata::no_broker}, 1}});
+        Counts{{{ChangeKind::isr_shrank, 3}, 1},
+               {{ChangeKind::below_min_isr, metadata::no_broker}, 1}});
   CHECK(!cluster.last.has_broker_changes());
   CHECK(cluster.commit({cluster.partition(0, 1, {1, 2, 3})}) ==
-        Counts{{{ChangeKind::isr_expanded, 3}, 1}, {{ChangeKind::min_isr_restored, metadata::no_broker}, 1}});
+        Counts{{{ChangeKind::isr_expanded, 3}, 1},
+               {{ChangeKind::min_isr_restored, metadata::no_broker}, 1}});
 }
 
 TEST_CASE("cluster changes: an election is unclean if its winner may lack records") {
@@ -115,6 +124,7 @@ TEST_CASE("meters: a deleted topic and an unknown API take no memory") {
   cluster.commit({metadata::RemoveTopicRecord{cluster.id}});
   meters.forget_deleted_topics(cluster.image);
   CHECK(meters.topic(cluster.id).bytes_in == 0);
-  meters.count_request({static_cast<protocol::ApiKey>(12345)}, protocol::ErrorCode::none, Time(), Time());
+  meters.count_request({static_cast<protocol::ApiKey>(12345)}, protocol::ErrorCode::none, Time(),
+                       Time());
   CHECK(meters.requests.empty());
 }

@@ -11,13 +11,17 @@ namespace {
 /// Three brokers that are voters too, and one partition on all of them.
 health::Observation healthy_cluster() {
   health::Observation seen;
-  seen.quorum = {.leader = 1, .high_watermark = 5'000, .voters = {}, .observers = {}, .endpoints = {}};
+  seen.quorum = {
+      .leader = 1, .high_watermark = 5'000, .voters = {}, .observers = {}, .endpoints = {}};
   for (const std::int32_t id : {1, 2, 3}) {
     seen.brokers[id] = {"host", 9092};
-    seen.directories[id] = {{.path = "/data", .total_bytes = 1'000'000, .usable_bytes = 150'000, .replicas = {}}};
-    seen.quorum->voters.push_back({.id = id, .directory = {}, .log_end_offset = 5'000, .last_fetch_ms = 100'000});
+    seen.directories[id] = {
+        {.path = "/data", .total_bytes = 1'000'000, .usable_bytes = 150'000, .replicas = {}}};
+    seen.quorum->voters.push_back(
+        {.id = id, .directory = {}, .log_end_offset = 5'000, .last_fetch_ms = 100'000});
   }
-  seen.topics["t"].partitions[0] = {.leader = 1, .replicas = {1, 2, 3}, .isr = {1, 2, 3}, .offline = {}};
+  seen.topics["t"].partitions[0] = {
+      .leader = 1, .replicas = {1, 2, 3}, .isr = {1, 2, 3}, .offline = {}};
   return seen;
 }
 
@@ -47,7 +51,9 @@ TEST_CASE("health: a partition is named under its worst state, with the brokers 
   CHECK(problems_in(seen) == "offline_partitions 1 2 3; ");
 }
 
-TEST_CASE("health: a directory that refuses writes is full whatever is free, also one that holds only the metadata") {
+TEST_CASE(
+    "health: a directory that refuses writes is full whatever is free, also one that holds only "
+    "the metadata") {
   health::Observation seen = healthy_cluster();
   seen.full_directories = {{1, {}}, {2, {"/data"}}, {3, {"/metadata"}}};
   CHECK(problems_in(seen) == "full_directory 2; full_directory 3; ");
@@ -59,7 +65,8 @@ TEST_CASE("health: a directory that refuses writes is full whatever is free, als
 
 TEST_CASE("health: a failed repair and an open port of the quorum are named with their broker") {
   health::Observation seen = healthy_cluster();
-  client::ReplicaSize& replica = seen.directories[2].front().replicas.emplace_back(client::ReplicaSize{.partition = {"t", 0}});
+  client::ReplicaSize& replica =
+      seen.directories[2].front().replicas.emplace_back(client::ReplicaSize{.partition = {"t", 0}});
   CHECK(problems_in(seen).empty());
   replica.unrepaired_offset = 0;
   seen.open_quorum_ports = {1, 3};
@@ -73,7 +80,9 @@ TEST_CASE("health: a replica that a reassignment adds is not missing") {
   CHECK(problems_in(seen).empty());
 }
 
-TEST_CASE("health: a broker is missing, fenced, or offered and unreachable; critical problems come first") {
+TEST_CASE(
+    "health: a broker is missing, fenced, or offered and unreachable; critical problems come "
+    "first") {
   health::Observation seen = healthy_cluster();
   seen.brokers.erase(3);
   CHECK(problems_in(seen) == "missing_broker 3; ");
@@ -86,7 +95,8 @@ TEST_CASE("health: a broker is missing, fenced, or offered and unreachable; crit
 TEST_CASE("health: a voter lags if it is silent, far behind or unknown to the leader") {
   health::Observation seen = healthy_cluster();
   client::QuorumReplica& voter = seen.quorum->voters[1];
-  voter = {.id = 2, .directory = {}, .log_end_offset = 4'000, .last_fetch_ms = -1};  // an older Kafka tells no times
+  // an older Kafka tells no times
+  voter = {.id = 2, .directory = {}, .log_end_offset = 4'000, .last_fetch_ms = -1};
   CHECK(problems_in(seen).empty());
   SECTION("silent") { voter.last_fetch_ms = 94'000; }
   SECTION("behind") { voter.log_end_offset = 3'999; }
@@ -96,7 +106,9 @@ TEST_CASE("health: a voter lags if it is silent, far behind or unknown to the le
   CHECK(problems_in(seen) == "no_quorum_leader; ");
 }
 
-TEST_CASE("health: a data directory is nearly full, full or offline; one of unknown size is none of these") {
+TEST_CASE(
+    "health: a data directory is nearly full, full or offline; one of unknown size is none of "
+    "these") {
   health::Observation seen = healthy_cluster();
   seen.directories[1][0].usable_bytes = 149'999;
   seen.directories[2][0].usable_bytes = 19'999;

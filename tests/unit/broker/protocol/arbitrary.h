@@ -22,10 +22,13 @@ namespace faultline::protocol::arbitrary {
 
 inline std::int64_t number(std::int64_t low, std::int64_t high) {
   // inRange excludes its end, so the widest range omits its maximum. edge() generates that value.
-  return *rc::gen::inRange<std::int64_t>(low, high == std::numeric_limits<std::int64_t>::max() ? high : high + 1);
+  return *rc::gen::inRange<std::int64_t>(
+      low, high == std::numeric_limits<std::int64_t>::max() ? high : high + 1);
 }
 
-inline std::size_t count(std::size_t most) { return static_cast<std::size_t>(number(0, static_cast<std::int64_t>(most))); }
+inline std::size_t count(std::size_t most) {
+  return static_cast<std::size_t>(number(0, static_cast<std::int64_t>(most)));
+}
 
 template <class T>
 T edge_or_number() {
@@ -80,12 +83,14 @@ inline void fill(const WireType& type, void* value, Format format, bool may_be_n
         elements = 1;
       }
       auto* const first = static_cast<char*>(type.assign(value, elements));
-      for (std::size_t i = 0; i < elements; ++i) fill(*type.element, first + i * type.element->size, format);
+      for (std::size_t i = 0; i < elements; ++i)
+        fill(*type.element, first + i * type.element->size, format);
       return;
     }
     case WireKind::structure:
       for (const Field& field : type.fields) {
-        if (field.exists(format.version)) fill(*field.type, bytes + field.offset, format, format.version >= field.nullable_since);
+        if (field.exists(format.version))
+          fill(*field.type, bytes + field.offset, format, format.version >= field.nullable_since);
       }
   }
 }

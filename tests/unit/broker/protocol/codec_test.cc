@@ -2,11 +2,11 @@
 #include <catch2/catch.hpp>
 #include <string>
 
+#include "broker/protocol/error_code.h"
+#include "broker/protocol/frame.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/describe_configs.h"
-#include "broker/protocol/error_code.h"
 #include "broker/protocol/messages/fetch.h"
-#include "broker/protocol/frame.h"
 #include "broker/protocol/messages/metadata.h"
 #include "broker/protocol/messages/produce.h"
 
@@ -23,10 +23,12 @@ using namespace std::string_view_literals;
 
 TEST_CASE("frame: a request header of each kind, byte by byte") {
   const Slice v1 = concatenate(request_frame(7, "me", 1, MetadataRequest{}));
-  CHECK(as_text(v1) == "\x00\x00\x00\x10\x00\x03\x00\x01\x00\x00\x00\x07\x00\x02me\xff\xff\xff\xff"sv);
+  CHECK(as_text(v1) ==
+        "\x00\x00\x00\x10\x00\x03\x00\x01\x00\x00\x00\x07\x00\x02me\xff\xff\xff\xff"sv);
 
   const Slice v2 = concatenate(request_frame(7, std::nullopt, 9, MetadataRequest{}));
-  CHECK(as_text(v2) == "\x00\x00\x00\x10\x00\x03\x00\x09\x00\x00\x00\x07\xff\xff\x00\x00\x01\x00\x00\x00"sv);
+  CHECK(as_text(v2) ==
+        "\x00\x00\x00\x10\x00\x03\x00\x09\x00\x00\x00\x07\xff\xff\x00\x00\x01\x00\x00\x00"sv);
 
   Reader reader(v2.from(frame_length_bytes));
   const RequestHeader header = decode_request_header(reader).value();
@@ -36,7 +38,8 @@ TEST_CASE("frame: a request header of each kind, byte by byte") {
   CHECK(request.allow_auto_topic_creation);
 }
 
-TEST_CASE("frame: ApiVersions responds with header 0 even in flexible versions, others with header 1") {
+TEST_CASE(
+    "frame: ApiVersions responds with header 0 even in flexible versions, others with header 1") {
   CHECK(as_text(concatenate(response_frame(5, 3, ApiVersionsResponse{}))) ==
         "\x00\x00\x00\x0c\x00\x00\x00\x05\x00\x00\x01\x00\x00\x00\x00\x00"sv);
   const Slice metadata = concatenate(response_frame(5, 9, MetadataResponse{}));
@@ -46,7 +49,9 @@ TEST_CASE("frame: ApiVersions responds with header 0 even in flexible versions, 
   CHECK(decode<MetadataResponse>(reader.rest(), 9).value() == MetadataResponse{});
 }
 
-TEST_CASE("frame: unknown keys and versions are unsupported, but an ApiVersions from the future has a header") {
+TEST_CASE(
+    "frame: unknown keys and versions are unsupported, but an ApiVersions from the future has a "
+    "header") {
   Reader unknown(text("\x03\xe8\x00\x00\x00\x00\x00\x01\xff\xff"sv));
   CHECK(decode_request_header(unknown).error() == Errc::unsupported);
   Reader future_metadata(text("\x00\x03\x00\x63\x00\x00\x00\x01\xff\xff"sv));
@@ -63,8 +68,8 @@ TEST_CASE("frame: unknown keys and versions are unsupported, but an ApiVersions 
 
 TEST_CASE("codec: an error names the path of the field") {
   // One topic "t", one partition, whose records claim nine bytes and have none.
-  const Slice body =
-      text("\xff\xff\x00\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01t\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x09"sv);
+  const Slice body = text(
+      "\xff\xff\x00\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01t\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x09"sv);
   const Error error = decode<ProduceRequest>(body, 3).error();
   CHECK(error == Errc::truncated);
   CHECK(error.detail == "topic_data.partition_data.records");
@@ -78,10 +83,13 @@ TEST_CASE("codec: a null where none may be, bytes left over, and a negative leng
 }
 
 TEST_CASE("codec: what cannot be null in a version is written as empty") {
-  CHECK(as_text(concatenate(request_frame(0, "", 0, MetadataRequest{}))).substr(14) == "\x00\x00\x00\x00"sv);
+  CHECK(as_text(concatenate(request_frame(0, "", 0, MetadataRequest{}))).substr(14) ==
+        "\x00\x00\x00\x00"sv);
 }
 
-TEST_CASE("codec: an array count is checked against the bytes that are left, and against the limit for a message") {
+TEST_CASE(
+    "codec: an array count is checked against the bytes that are left, and against the limit for a "
+    "message") {
   CHECK(decode<MetadataRequest>(text("\x7f\xff\xff\xff"sv), 0).error() == Errc::truncated);
   std::string many("\x00\x20\x00\x00"sv);  // 2 Mi topics with empty names
   many += std::string(2 * 0x200000, '\0');
@@ -150,8 +158,9 @@ TEST_CASE("codec: a message prints the fields of its version") {
   response.responses[0].partition_responses.resize(1);
   response.responses[0].partition_responses[0].error_code = ErrorCode::not_enough_replicas;
   CHECK(print(response, 4) ==
-        "{responses=[{name=\"a\\\"b\", partition_responses=[{index=0, error_code=NOT_ENOUGH_REPLICAS, base_offset=0, "
-        "log_append_time_ms=-1}]}], throttle_time_ms=0}");
+        "{responses=[{name=\"a\\\"b\", partition_responses=[{index=0, "
+        "error_code=NOT_ENOUGH_REPLICAS, base_offset=0, log_append_time_ms=-1}]}], "
+        "throttle_time_ms=0}");
 }
 
 TEST_CASE("api: the table is in order and each row makes sense") {
@@ -173,7 +182,10 @@ TEST_CASE("codec: a text that is too long for the plain form ends early, between
   const auto received = [&](Version version) {
     Encoder encoder;
     encode(encoder, response, version);
-    return *decode<DescribeConfigsResponse>(concatenate(std::move(encoder).finish()), version).value().results[0].error_message;
+    return *decode<DescribeConfigsResponse>(concatenate(std::move(encoder).finish()), version)
+                .value()
+                .results[0]
+                .error_message;
   };
   CHECK(received(last_plain) == text.substr(0, INT16_MAX - 1));
   CHECK(received(last_plain + 1) == text);

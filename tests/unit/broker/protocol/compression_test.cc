@@ -81,8 +81,8 @@ TEST_CASE("compression: a number without a codec is unsupported") {
 }
 
 TEST_CASE("varint: zigzag keeps small numbers short, and 64 bits are the limit") {
-  for (const std::int64_t value :
-       {std::int64_t{0}, std::int64_t{-1}, std::int64_t{63}, std::int64_t{-64}, std::int64_t{64}, INT64_MAX, INT64_MIN}) {
+  for (const std::int64_t value : {std::int64_t{0}, std::int64_t{-1}, std::int64_t{63},
+                                   std::int64_t{-64}, std::int64_t{64}, INT64_MAX, INT64_MIN}) {
     std::uint8_t bytes[varint_bytes_max];
     const std::size_t count = write_varint(bytes, value);
     CHECK(count == varint_bytes(value));
@@ -104,10 +104,12 @@ TEST_CASE("partitioner: murmur2 is the Java client's") {
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("foobar"))) == -790332482);
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("a-little-bit-long-string"))) == -985981536);
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("a-little-bit-longer-string"))) == -1486304829);
-  CHECK(static_cast<std::int32_t>(murmur2(as_bytes("lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8"))) == -58897971);
+  CHECK(static_cast<std::int32_t>(
+            murmur2(as_bytes("lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8"))) == -58897971);
   CHECK(static_cast<std::int32_t>(murmur2(as_bytes("abc"))) == 479470107);
   CHECK(partition_of_key(as_bytes("abc"), 10) == 7);
-  CHECK(partition_of_key(as_bytes("foobar"), 7) == static_cast<std::int32_t>((-790332482 & 0x7fffffff) % 7));
+  CHECK(partition_of_key(as_bytes("foobar"), 7) ==
+        static_cast<std::int32_t>((-790332482 & 0x7fffffff) % 7));
 }
 
 TEST_CASE("compression: a megabyte of noise is compressed with pauses, and comes back") {

@@ -20,7 +20,9 @@ using namespace faultline::protocol;
 
 namespace {
 
-std::filesystem::path frames_folder() { return std::filesystem::path(FAULTLINE_TESTDATA) / "frames"; }
+std::filesystem::path frames_folder() {
+  return std::filesystem::path(FAULTLINE_TESTDATA) / "frames";
+}
 
 std::string bytes_of_hex(std::string_view hex) {
   std::string bytes;
@@ -66,13 +68,16 @@ TEST_CASE("golden: every captured frame is encoded again byte for byte") {
     Reader reader(frame.from(frame_length_bytes));
     const RequestHeader header = decode_request_header(reader).value();
     const AnyMessage& kind = request_of(header.api_key);
-    const Slice again = concatenate(request_frame(header, kind.type, golden_body(kind, reader, header.api_version).get()));
+    const Slice again = concatenate(
+        request_frame(header, kind.type, golden_body(kind, reader, header.api_version).get()));
     REQUIRE(as_text(again) == as_text(frame));
   }
   REQUIRE(frames > 30);
 }
 
-TEST_CASE("golden: every message of another implementation, in every version, is encoded again byte for byte") {
+TEST_CASE(
+    "golden: every message of another implementation, in every version, is encoded again byte for "
+    "byte") {
   std::ifstream file(frames_folder() / "encoded.txt");
   std::map<std::string, int> versions;
   std::string name;
@@ -82,7 +87,8 @@ TEST_CASE("golden: every message of another implementation, in every version, is
     INFO(name << " version " << version << "\n" << hex);
     const bool response = name.ends_with("Response");
     const std::string api_name = name.substr(0, name.rfind(response ? "Response" : "Request"));
-    const auto* const api = std::find_if(apis.begin(), apis.end(), [&](const ApiInfo& info) { return info.name == api_name; });
+    const auto* const api = std::find_if(
+        apis.begin(), apis.end(), [&](const ApiInfo& info) { return info.name == api_name; });
     REQUIRE(api != apis.end());
     const Slice body = hex == "-" ? Slice() : Slice::copy_of(bytes_of_hex(hex));
     const AnyMessage& kind = response ? response_of(api->key) : request_of(api->key);
@@ -93,13 +99,17 @@ TEST_CASE("golden: every message of another implementation, in every version, is
   }
   for (const ApiInfo& api : apis) {
     INFO(api.name);
-    const int lines_per_version = 4;                                          // request and response, without nulls and with
-    const int newer_than_kio = api.key == ApiKey::txn_offset_commit ? 1 : 0;  // the differential test sends that version
-    CHECK(versions[std::string(api.name)] == lines_per_version * (api.max_version - api.min_version + 1 - newer_than_kio));
+    const int lines_per_version = 4;  // request and response, without nulls and with
+    // the differential test sends that version
+    const int newer_than_kio = api.key == ApiKey::txn_offset_commit ? 1 : 0;
+    CHECK(versions[std::string(api.name)] ==
+          lines_per_version * (api.max_version - api.min_version + 1 - newer_than_kio));
   }
 }
 
-TEST_CASE("golden: batches of every client and codec pass the checks of a broker and give the records that were sent") {
+TEST_CASE(
+    "golden: batches of every client and codec pass the checks of a broker and give the records "
+    "that were sent") {
   struct Expected {
     std::string key;
     std::string value;
@@ -107,10 +117,15 @@ TEST_CASE("golden: batches of every client and codec pass the checks of a broker
   };
   const std::string filler(51, 'a');
   const auto of_kcat = [&](int i) {
-    return Expected{"key" + std::to_string(i + 1), "value-" + std::to_string(i + 1) + "-" + filler, "trace"};
+    return Expected{"key" + std::to_string(i + 1), "value-" + std::to_string(i + 1) + "-" + filler,
+                    "trace"};
   };
-  const auto of_python = [](int i) { return Expected{"k" + std::to_string(i), "v" + std::to_string(i), "h"}; };
-  const auto of_python_compressed = [](int i) { return Expected{"k" + std::to_string(i), std::string(50, 'v'), "h"}; };
+  const auto of_python = [](int i) {
+    return Expected{"k" + std::to_string(i), "v" + std::to_string(i), "h"};
+  };
+  const auto of_python_compressed = [](int i) {
+    return Expected{"k" + std::to_string(i), std::string(50, 'v'), "h"};
+  };
   struct Case {
     std::string name;
     Codec codec;
@@ -158,7 +173,8 @@ TEST_CASE("golden: batches of every client and codec pass the checks of a broker
 TEST_CASE("golden: an idempotent producer's batch carries id, epoch and sequence") {
   const auto request = golden_message<ProduceRequest>("confluent-kafka_Produce_v7");
   CHECK(request.acks == -1);
-  const BatchView batch = BatchView::parse(request.topic_data[0].partition_data[0].records.joined()).value();
+  const BatchView batch =
+      BatchView::parse(request.topic_data[0].partition_data[0].records.joined()).value();
   CHECK(batch.producer_id() == 4000);
   CHECK(batch.producer_epoch() == 0);
   CHECK(batch.base_sequence() == 0);
@@ -189,12 +205,15 @@ TEST_CASE("golden: what admin clients ask about leaders, replicas and partitions
   REQUIRE(elect.topic_partitions->size() == 2);
   CHECK(elect.topic_partitions->at(0).topic == "golden");
   CHECK(elect.topic_partitions->at(0).partitions == std::vector<std::int32_t>{0, 2});
-  CHECK_FALSE(
-      golden_message<ListPartitionReassignmentsRequest>("kafka-python-3_ListPartitionReassignments_v0").topics.has_value());
-  const auto reassign = golden_message<AlterPartitionReassignmentsRequest>("kafka-python-3_AlterPartitionReassignments_v0");
+  CHECK_FALSE(golden_message<ListPartitionReassignmentsRequest>(
+                  "kafka-python-3_ListPartitionReassignments_v0")
+                  .topics.has_value());
+  const auto reassign = golden_message<AlterPartitionReassignmentsRequest>(
+      "kafka-python-3_AlterPartitionReassignments_v0");
   REQUIRE(reassign.topics.size() == 1);
   CHECK(reassign.topics[0].partitions.size() == 2);
-  const auto page = golden_message<DescribeTopicPartitionsRequest>("kafka-python-3_DescribeTopicPartitions_v0");
+  const auto page =
+      golden_message<DescribeTopicPartitionsRequest>("kafka-python-3_DescribeTopicPartitions_v0");
   CHECK(page.topics.at(0).name == "golden");
   CHECK(page.response_partition_limit == 2);
   CHECK_FALSE(page.cursor.has_value());

@@ -38,7 +38,8 @@ Errc rejection(const Slice& records, ProduceRules rules = {}) {
   return result.has_error() ? result.error().code : Errc::none;
 }
 
-const std::vector<Codec> all_codecs = {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd};
+const std::vector<Codec> all_codecs = {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4,
+                                       Codec::zstd};
 
 }  // namespace
 
@@ -48,7 +49,7 @@ TEST_CASE("record batch: the smallest batch, byte by byte") {
   const Slice batch = std::move(builder).build().value();
   const std::string expected =
       "\x00\x00\x00\x00\x00\x00\x00\x05"  // base offset
-      "\x00\x00\x00\x3a"  // length after this field
+      "\x00\x00\x00\x3a"                  // length after this field
       "\x00\x00\x00\x03"                  // leader epoch
       "\x02"                              // magic
       "CCCC"                              // checksum, below
@@ -60,7 +61,8 @@ TEST_CASE("record batch: the smallest batch, byte by byte") {
       "\xff\xff"                          // producer epoch
       "\xff\xff\xff\xff"                  // base sequence
       "\x00\x00\x00\x01"                  // count
-      "\x10\x00\x00\x00\x01\x04hi\x00"s;  // length 8, attributes, deltas, null key, value, no headers
+      // length 8, attributes, deltas, null key, value, no headers
+      "\x10\x00\x00\x00\x01\x04hi\x00"s;
   CHECK(as_text(batch.part(0, 17)) == expected.substr(0, 17));
   CHECK(as_text(batch.from(21)) == expected.substr(21));
   CHECK(view(batch).crc_matches());
@@ -132,7 +134,8 @@ TEST_CASE("record batch: log append time is the timestamp of every record, and c
 }
 
 TEST_CASE("record batch: walking over batches ends where the last one is cut") {
-  const Slice pieces[] = {batch_of({.base_offset = 0}, 2), batch_of({.codec = Codec::lz4, .base_offset = 2}, 3),
+  const Slice pieces[] = {batch_of({.base_offset = 0}, 2),
+                          batch_of({.codec = Codec::lz4, .base_offset = 2}, 3),
                           batch_of({.base_offset = 5}, 1)};
   const Slice all = concatenate(pieces);
   const std::size_t whole_two = pieces[0].size() + pieces[1].size();
@@ -158,15 +161,19 @@ TEST_CASE("record batch: a header that cannot be is an error, not a cut") {
   const Slice batch = batch_of({}, 1);
   const auto error_of = [](const Slice& bytes) { return BatchIterator(bytes).next().error().code; };
   CHECK(error_of(changed(batch, [](std::uint8_t* b) { b[16] = 1; })) == Errc::unsupported);
-  CHECK(error_of(changed(batch, [](std::uint8_t* b) { store_be(b + 8, std::int32_t{-1}); })) == Errc::malformed);
-  CHECK(error_of(changed(batch, [](std::uint8_t* b) { store_be(b + 8, std::int32_t{48}); })) == Errc::malformed);
+  CHECK(error_of(changed(batch, [](std::uint8_t* b) { store_be(b + 8, std::int32_t{-1}); })) ==
+        Errc::malformed);
+  CHECK(error_of(changed(batch, [](std::uint8_t* b) { store_be(b + 8, std::int32_t{48}); })) ==
+        Errc::malformed);
   CHECK(BatchView::parse(batch.part(0, 11)).error() == Errc::truncated);
 }
 
 TEST_CASE("produced batch: what a broker refuses, and with which error") {
   const Slice good = batch_of({}, 3);
   REQUIRE(rejection(good) == Errc::none);
-  const auto with = [&](const std::function<void(std::uint8_t*)>& change) { return rejection(changed(good, change)); };
+  const auto with = [&](const std::function<void(std::uint8_t*)>& change) {
+    return rejection(changed(good, change));
+  };
 
   CHECK(rejection({}) == Errc::malformed);
   CHECK(rejection(good.part(0, good.size() - 1)) == Errc::malformed);
@@ -182,8 +189,12 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   CHECK(with([](std::uint8_t* b) { b[22] |= 16; }) == Errc::malformed);
   CHECK(with([](std::uint8_t* b) { store_be(b + 57, std::int32_t{4}); }) == Errc::malformed);
   CHECK(with([](std::uint8_t* b) { store_be(b + 57, std::int32_t{2}); }) == Errc::malformed);
-  CHECK(with([](std::uint8_t* b) { store_be(b + 57, std::int32_t{0}), store_be(b + 23, std::int32_t{-1}); }) == Errc::malformed);
-  CHECK(with([](std::uint8_t* b) { store_be(b + 57, std::int32_t{2}), store_be(b + 23, std::int32_t{1}); }) == Errc::malformed);
+  CHECK(with([](std::uint8_t* b) {
+          store_be(b + 57, std::int32_t{0}), store_be(b + 23, std::int32_t{-1});
+        }) == Errc::malformed);
+  CHECK(with([](std::uint8_t* b) {
+          store_be(b + 57, std::int32_t{2}), store_be(b + 23, std::int32_t{1});
+        }) == Errc::malformed);
   CHECK(with([](std::uint8_t* b) { store_be(b + 43, std::int64_t{1}); }) == Errc::malformed);
   const auto numbered = [](std::uint8_t* b, std::int16_t epoch) {
     store_be(b + 43, std::int64_t{1});
@@ -192,12 +203,15 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   };
   CHECK(with([&](std::uint8_t* b) { numbered(b, -1); }) == Errc::malformed);
   CHECK(with([&](std::uint8_t* b) { numbered(b, 0); }) == Errc::none);
-  CHECK(with([](std::uint8_t* b) { b[61] = 0x7e; }) == Errc::malformed);  // first record longer than it is
-  CHECK(with([](std::uint8_t* b) { b[64] = 2; }) == Errc::malformed);     // first record says offset delta 1
+  // first record longer than it is
+  CHECK(with([](std::uint8_t* b) { b[61] = 0x7e; }) == Errc::malformed);
+  // first record says offset delta 1
+  CHECK(with([](std::uint8_t* b) { b[64] = 2; }) == Errc::malformed);
 
   CHECK(rejection(good, {.batch_bytes_max = good.size()}) == Errc::none);
   CHECK(rejection(good, {.batch_bytes_max = good.size() - 1}) == Errc::too_large);
-  CHECK(rejection(batch_of({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) == Errc::unsupported);
+  CHECK(rejection(batch_of({.codec = Codec::zstd}, 1), {.zstd_allowed = false}) ==
+        Errc::unsupported);
   CHECK(rejection(batch_of({.codec = Codec::gzip}, 1), {.zstd_allowed = false}) == Errc::none);
 
   BatchBuilder keyless;
@@ -212,8 +226,10 @@ TEST_CASE("produced batch: what a broker refuses, and with which error") {
   CHECK(produce_error_code(Errc::unsupported) == ErrorCode::unsupported_compression_type);
 }
 
-TEST_CASE("produced batch: a wrong greatest timestamp in the header is found and can be corrected") {
-  const Slice wrong = changed(batch_of({}, 3), [](std::uint8_t* b) { store_be(b + 35, std::int64_t{7}); });
+TEST_CASE(
+    "produced batch: a wrong greatest timestamp in the header is found and can be corrected") {
+  const Slice wrong =
+      changed(batch_of({}, 3), [](std::uint8_t* b) { store_be(b + 35, std::int64_t{7}); });
   const ProducedBatch checked = check_produced(wrong, {}).value();
   CHECK(checked.max_timestamp == 1002);
   checked.batch.set_timestamps(TimestampType::create_time, checked.max_timestamp);
@@ -223,7 +239,8 @@ TEST_CASE("produced batch: a wrong greatest timestamp in the header is found and
 
 TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is handled safely") {
   for (const Codec codec : all_codecs) {
-    const Slice good = batch_of({.codec = codec}, 20, "some value that repeats, some value that repeats");
+    const Slice good =
+        batch_of({.codec = codec}, 20, "some value that repeats, some value that repeats");
     for (std::size_t at = batch_header_bytes; at < good.size(); ++at) {
       for (const std::uint8_t flip : std::initializer_list<std::uint8_t>{0x01, 0x80, 0xff}) {
         const Slice bad = changed(good, [&](std::uint8_t* b) { b[at] ^= flip; });
@@ -235,5 +252,6 @@ TEST_CASE("record batch: any byte of a compressed batch may be corrupt, and is h
 }
 
 TEST_CASE("record batch: sequences wrap after the greatest") {
-  CHECK(view(batch_of({.producer_id = 1, .producer_epoch = 0, .base_sequence = INT32_MAX - 1}, 3)).last_sequence() == 0);
+  CHECK(view(batch_of({.producer_id = 1, .producer_epoch = 0, .base_sequence = INT32_MAX - 1}, 3))
+            .last_sequence() == 0);
 }

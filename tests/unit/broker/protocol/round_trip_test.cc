@@ -22,7 +22,8 @@ Result<AnyMessage::Object> decoded_as(const AnyMessage& kind, const Slice& body,
   return kind.decode(reader, version);
 }
 
-/// Checks `property(kind, message, version)` on `cases` arbitrary messages of each kind and version.
+/// Checks `property(kind, message, version)` on `cases` arbitrary messages of each kind and
+/// version.
 template <class Property>
 void check_arbitrary_messages(int cases, Property property) {
   for (const AnyMessage& kind : all_messages()) {
@@ -33,7 +34,8 @@ void check_arbitrary_messages(int cases, Property property) {
         arbitrary::fill(kind.type, message.get(), api_info(kind.key).format(version));
         property(kind, message, version);
       });
-      INFO(api.name << (&kind.type == &request_of(kind.key).type ? " request" : " response") << " version " << version << "\n"
+      INFO(api.name << (&kind.type == &request_of(kind.key).type ? " request" : " response")
+                    << " version " << version << "\n"
                     << failure);
       REQUIRE(failure.empty());
     }
@@ -50,7 +52,8 @@ std::size_t alignment_of(const WireType& type) {
   return alignment;
 }
 
-/// A member that is missing from the table would never reach the wire; it shows as bytes of the struct that no field covers.
+/// A member that is missing from the table would never reach the wire; it shows as bytes of the
+/// struct that no field covers.
 void check_table_covers(const WireType& type) {
   if (type.element != nullptr) check_table_covers(*type.element);
   if (type.fields.empty()) return;
@@ -62,7 +65,8 @@ void check_table_covers(const WireType& type) {
     last_tag = field.tag;
   }
   std::vector<Field> fields(type.fields.begin(), type.fields.end());
-  std::sort(fields.begin(), fields.end(), [](const Field& a, const Field& b) { return a.offset < b.offset; });
+  std::sort(fields.begin(), fields.end(),
+            [](const Field& a, const Field& b) { return a.offset < b.offset; });
   std::size_t end = 0;
   for (const Field& field : fields) {
     INFO(field.name);
@@ -76,42 +80,52 @@ void check_table_covers(const WireType& type) {
 }  // namespace
 
 TEST_CASE("codec: every message survives a round trip at every version") {
-  check_arbitrary_messages(20, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
-    const Result<AnyMessage::Object> decoded = decoded_as(kind, kind.encode(message, version), version);
-    RC_ASSERT(decoded.has_value());
-    RC_ASSERT(equal_values(kind.type, decoded->get(), message.get()));
-  });
+  check_arbitrary_messages(
+      20, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+        const Result<AnyMessage::Object> decoded =
+            decoded_as(kind, kind.encode(message, version), version);
+        RC_ASSERT(decoded.has_value());
+        RC_ASSERT(equal_values(kind.type, decoded->get(), message.get()));
+      });
 }
 
 TEST_CASE("codec: every message cut at any byte is an error") {
-  check_arbitrary_messages(3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
-    const Slice whole = kind.encode(message, version);
-    for (std::size_t size = 0; size < whole.size(); ++size) RC_ASSERT(decoded_as(kind, whole.part(0, size), version).has_error());
-  });
+  check_arbitrary_messages(
+      3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+        const Slice whole = kind.encode(message, version);
+        for (std::size_t size = 0; size < whole.size(); ++size)
+          RC_ASSERT(decoded_as(kind, whole.part(0, size), version).has_error());
+      });
 }
 
 TEST_CASE("codec: values are equal if and only if their bytes on the wire are") {
-  check_arbitrary_messages(3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
-    const AnyMessage::Object other = kind.make();
-    arbitrary::fill(kind.type, other.get(), api_info(kind.key).format(version));
-    const bool same_bytes = as_text(kind.encode(message, version)) == as_text(kind.encode(other, version));
-    RC_ASSERT(equal_values(kind.type, message.get(), other.get()) == same_bytes);
-  });
+  check_arbitrary_messages(
+      3, [](const AnyMessage& kind, const AnyMessage::Object& message, Version version) {
+        const AnyMessage::Object other = kind.make();
+        arbitrary::fill(kind.type, other.get(), api_info(kind.key).format(version));
+        const bool same_bytes =
+            as_text(kind.encode(message, version)) == as_text(kind.encode(other, version));
+        RC_ASSERT(equal_values(kind.type, message.get(), other.get()) == same_bytes);
+      });
 }
 
 TEST_CASE("codec: unknown tagged fields are skipped") {
   for (const AnyMessage& kind : all_messages()) {
     const ApiInfo api = api_info(kind.key);
-    for (Version version = std::max(api.min_version, api.flexible_since); version <= api.max_version; ++version) {
+    for (Version version = std::max(api.min_version, api.flexible_since);
+         version <= api.max_version; ++version) {
       INFO(api.name << " version " << version);
       const Slice plain = kind.encode(kind.make(), version);
-      // The last byte is the number of tagged fields of the outermost struct: none is written while all have their defaults.
+      // The last byte is the number of tagged fields of the outermost struct: none is written while
+      // all have their defaults.
       REQUIRE(plain[plain.size() - 1] == 0);
-      const Slice pieces[] = {plain.part(0, plain.size() - 1), Slice::copy_of("\x02\x63\x03xyz\x64"),
+      const Slice pieces[] = {plain.part(0, plain.size() - 1),
+                              Slice::copy_of("\x02\x63\x03xyz\x64"),
                               Slice::copy_of(std::string_view("\0", 1))};
       const Result<AnyMessage::Object> decoded = decoded_as(kind, concatenate(pieces), version);
       REQUIRE(decoded.has_value());
-      // A null that this version cannot say comes back empty, so the comparison is not with the default message.
+      // A null that this version cannot say comes back empty, so the comparison is not with the
+      // default message.
       REQUIRE(equal_values(kind.type, decoded->get(), decoded_as(kind, plain, version)->get()));
     }
   }

@@ -28,7 +28,9 @@ const QuotaName by_default{QuotaScope::by_default};
 
 QuotaName named(std::string name) { return {QuotaScope::named, std::move(name)}; }
 Limit bytes_per_second(double rate) { return limit_of(QuotaKind::producer_byte_rate, rate, {}); }
-std::int64_t sample(std::int64_t least, std::int64_t most) { return *rc::gen::resize(100, rc::gen::inRange(least, most + 1)); }
+std::int64_t sample(std::int64_t least, std::int64_t most) {
+  return *rc::gen::resize(100, rc::gen::inRange(least, most + 1));
+}
 
 TEST_CASE("bucket: 13,109 bytes at 1,000 a second give Kafka's delay of 3,109 ms") {
   TokenBucket bucket;
@@ -41,7 +43,9 @@ TEST_CASE("bucket: 13,109 bytes at 1,000 a second give Kafka's delay of 3,109 ms
   CHECK(bucket.is_full(start + 13109ms));
 }
 
-TEST_CASE("bucket: a client that waits out each delay gets its quota, and no more in any stretch of time") {
+TEST_CASE(
+    "bucket: a client that waits out each delay gets its quota, and no more in any stretch of "
+    "time") {
   CHECK(rc::check([] {
     const Limit limit = bytes_per_second(static_cast<double>(sample(100, 1'000'000)));
     const bool is_greedy = sample(0, 1) == 1;
@@ -64,7 +68,8 @@ TEST_CASE("bucket: a client that waits out each delay gets its quota, and no mor
         since += first->bytes;
         RC_ASSERT(since <= units_in(now - first->sent + limit.burst, limit));
       }
-      if (is_greedy && now > start) RC_ASSERT(since >= units_in(now - start + limit.burst, limit) - 1);
+      if (is_greedy && now > start)
+        RC_ASSERT(since >= units_in(now - start + limit.burst, limit) - 1);
     }
   }));
 }
@@ -75,8 +80,10 @@ TEST_CASE("bucket: no quota and no charge overflows, and no delay exceeds the lo
     Time now = start;
     for (int i = 0; i < 10; ++i) {
       const auto kind = static_cast<QuotaKind>(sample(0, metadata::quota_kind_count - 1));
-      const Windows windows{static_cast<std::int32_t>(sample(1, 1000)), std::chrono::seconds(sample(1, 3600))};
-      const Limit limit = limit_of(kind, std::ldexp(1.0, static_cast<int>(sample(-1000, 1000) / sample(1, 30))), windows);
+      const Windows windows{static_cast<std::int32_t>(sample(1, 1000)),
+                            std::chrono::seconds(sample(1, 3600))};
+      const Limit limit = limit_of(
+          kind, std::ldexp(1.0, static_cast<int>(sample(-1000, 1000) / sample(1, 30))), windows);
       now += Duration(sample(0, 1'000'000'000));
       const Duration before = bucket.delay(now, limit);
       const Duration delay = bucket.charge(now, INT64_MAX >> sample(0, 63), limit);
@@ -105,21 +112,29 @@ TEST_CASE("bucket: a charge that would have to wait too long is not made") {
   CHECK(bucket.try_charge(start + 500ms, 1, limit, 1s));
 }
 
-TEST_CASE("limits: request time is delayed by one window at most, and mutations may use all windows at once") {
+TEST_CASE(
+    "limits: request time is delayed by one window at most, and mutations may use all windows at "
+    "once") {
   const Limit time = limit_of(QuotaKind::request_percentage, 2.5, {});
   CHECK(TokenBucket().charge(start, Duration(260ms).count(), time) == 400ms);
   CHECK(TokenBucket().charge(start, Duration(9s).count(), time) == 1s);
   // The example of KIP-599.
-  CHECK(TokenBucket().charge(start, 560 * units_per_partition, limit_of(QuotaKind::controller_mutation_rate, 5, {100, 1s})) ==
-        12s);
+  CHECK(TokenBucket().charge(start, 560 * units_per_partition,
+                             limit_of(QuotaKind::controller_mutation_rate, 5, {100, 1s})) == 12s);
 }
 
-TEST_CASE("precedence: of any set of entities the first in Kafka's order wins, and other names do not count") {
-  const std::vector<QuotaEntity> in_order{{named("u"), named("c")}, {named("u"), by_default}, {named("u")},
-                                          {by_default, named("c")}, {by_default, by_default}, {by_default},
-                                          {{}, named("c")},         {{}, by_default}};
+TEST_CASE(
+    "precedence: of any set of entities the first in Kafka's order wins, and other names do not "
+    "count") {
+  const std::vector<QuotaEntity> in_order{
+      {named("u"), named("c")}, {named("u"), by_default}, {named("u")},
+      {by_default, named("c")}, {by_default, by_default}, {by_default},
+      {{}, named("c")},         {{}, by_default}};
   for (unsigned set = 0; set < 256; ++set) {
-    QuotaTable quotas{{{named("c")}, 99}, {{named("u"), named("x")}, 99}, {{named("x"), named("c")}, 99}, {{{}, named("u")}, 99}};
+    QuotaTable quotas{{{named("c")}, 99},
+                      {{named("u"), named("x")}, 99},
+                      {{named("x"), named("c")}, 99},
+                      {{{}, named("u")}, 99}};
     for (unsigned position = 0; position < 8; ++position) {
       if ((set >> position & 1) != 0) quotas[in_order[position]] = position + 1;
     }
@@ -129,9 +144,11 @@ TEST_CASE("precedence: of any set of entities the first in Kafka's order wins, a
 }
 
 TEST_CASE("precedence: clients share a budget if they agree in the parts that the entity has") {
-  const auto share = [](const QuotaEntity& entity, std::string_view user, std::string_view client_id) {
+  const auto share = [](const QuotaEntity& entity, std::string_view user,
+                        std::string_view client_id) {
     const QuotaTable quotas{{entity, 1}};
-    return rule_for_client(quotas, "u", "c")->owner == rule_for_client(quotas, user, client_id)->owner;
+    return rule_for_client(quotas, "u", "c")->owner ==
+           rule_for_client(quotas, user, client_id)->owner;
   };
   CHECK(share({by_default}, "u", "other"));
   CHECK_FALSE(share({by_default}, "other", "c"));
@@ -145,7 +162,8 @@ TEST_CASE("precedence: clients share a budget if they agree in the parts that th
   CHECK(rule_for_address(quotas, "10.0.0.2")->owner != rule_for_address(quotas, "10.0.0.3")->owner);
 }
 
-TEST_CASE("budgets: invented client ids neither exceed the memory nor make the broker forget a debt") {
+TEST_CASE(
+    "budgets: invented client ids neither exceed the memory nor make the broker forget a debt") {
   CHECK(rc::check([] {
     constexpr std::size_t bytes_max = 5000;
     const QuotaTable quotas{{{{}, by_default}, 1000}};
@@ -158,14 +176,16 @@ TEST_CASE("budgets: invented client ids neither exceed the memory nor make the b
     const Time paid = now + bucket_of("debtor").charge(now, 1'000'000, limit);
     for (int i = 0; i < 100; ++i) {
       now += std::chrono::milliseconds(sample(0, 1000));
-      bucket_of(std::string(static_cast<std::size_t>(sample(0, 300)), 'x') + std::to_string(i)).charge(now, sample(0, 50'000), limit);
+      bucket_of(std::string(static_cast<std::size_t>(sample(0, 300)), 'x') + std::to_string(i))
+          .charge(now, sample(0, 50'000), limit);
       RC_ASSERT(budgets.bytes() <= bytes_max + Budgets::bucket_bytes);
       RC_ASSERT(bucket_of("debtor").delay(now, limit).count() == (paid - now).count());
     }
   }));
 }
 
-TEST_CASE("budgets: beyond the bound new names share one bucket, until older buckets are full again") {
+TEST_CASE(
+    "budgets: beyond the bound new names share one bucket, until older buckets are full again") {
   const QuotaTable quotas{{{{}, by_default}, 1000}};
   const Limit limit = bytes_per_second(1000);
   Budgets budgets(10 * (Budgets::bucket_bytes + 3));
@@ -173,7 +193,9 @@ TEST_CASE("budgets: beyond the bound new names share one bucket, until older buc
     int undelayed = 0;
     for (int id = first; id < first + 100; ++id) {
       const std::string name = std::to_string(id);
-      undelayed += budgets.bucket_of(*rule_for_client(quotas, "u", name), now).charge(now, 10'000, limit) == 0s;
+      undelayed +=
+          budgets.bucket_of(*rule_for_client(quotas, "u", name), now).charge(now, 10'000, limit) ==
+          0s;
     }
     return undelayed;
   };
@@ -182,11 +204,14 @@ TEST_CASE("budgets: beyond the bound new names share one bucket, until older buc
 }
 
 TEST_CASE("address: each address has one spelling, and other texts have none") {
-  for (const char* text : {"10.0.0.1", "::ffff:10.0.0.1", "0:0:0:0:0:FFFF:a00:1"}) CHECK(canonical_address(text) == "10.0.0.1");
-  for (const char* text : {"2001:db8::1", "2001:0DB8:0:0::0:1"}) CHECK(canonical_address(text) == "2001:db8:0:0:0:0:0:1");
+  for (const char* text : {"10.0.0.1", "::ffff:10.0.0.1", "0:0:0:0:0:FFFF:a00:1"})
+    CHECK(canonical_address(text) == "10.0.0.1");
+  for (const char* text : {"2001:db8::1", "2001:0DB8:0:0::0:1"})
+    CHECK(canonical_address(text) == "2001:db8:0:0:0:0:0:1");
   CHECK(canonical_address("::") == "0:0:0:0:0:0:0:0");
-  for (const char* text : {"", "localhost", "1.2.3", "1.2.3.256", "1.2.3.4.", "1.2.3.-4", ":::", "1::2::3", "1:2:3:4:5:6:7",
-                           "1:2:3:4::5:6:7:8", "10000::", "::1:", "10.0.0.0/8"}) {
+  for (const char* text :
+       {"", "localhost", "1.2.3", "1.2.3.256", "1.2.3.4.", "1.2.3.-4", ":::", "1::2::3",
+        "1:2:3:4:5:6:7", "1:2:3:4::5:6:7:8", "10000::", "::1:", "10.0.0.0/8"}) {
     INFO(text);
     CHECK_FALSE(canonical_address(text).has_value());
   }
@@ -209,15 +234,21 @@ TEST_CASE("alter: entities, keys and values that Kafka refuses are refused") {
   CHECK_FALSE(is_accepted(user, "connection_creation_rate", 1));
   CHECK_FALSE(is_accepted(ip, "producer_byte_rate", 1));
   CHECK_FALSE(is_accepted(user, "producer_rate", 1));
-  for (const Parts& entity : {Parts{}, Parts{{"group", "g"}}, Parts{{"user", ""}}, Parts{{"user", "u"}, {"user", "v"}},
-                              Parts{{"user", std::string(40'000, 'u')}}, Parts{{"ip", "host"}}, Parts{user[0], ip[0]}})
+  for (const Parts& entity :
+       {Parts{}, Parts{{"group", "g"}}, Parts{{"user", ""}}, Parts{{"user", "u"}, {"user", "v"}},
+        Parts{{"user", std::string(40'000, 'u')}}, Parts{{"ip", "host"}}, Parts{user[0], ip[0]}})
     CHECK_FALSE(parse_entity(entity).has_value());
-  CHECK_FALSE(parse_changes({user, {{"request_percentage", 1, false}, {"request_percentage", 0, true}}}).has_value());
+  CHECK_FALSE(
+      parse_changes({user, {{"request_percentage", 1, false}, {"request_percentage", 0, true}}})
+          .has_value());
 }
 
-TEST_CASE("describe: a filter selects by name, by default or by type, and a strict one leaves out entities with further parts") {
+TEST_CASE(
+    "describe: a filter selects by name, by default or by type, and a strict one leaves out "
+    "entities with further parts") {
   metadata::QuotaTables quotas;
-  quotas[0] = {{{named("u")}, 1}, {{by_default}, 2}, {{named("u"), named("c")}, 3}, {{{}, named("c")}, 4}};
+  quotas[0] = {
+      {{named("u")}, 1}, {{by_default}, 2}, {{named("u"), named("c")}, 3}, {{{}, named("c")}, 4}};
   quotas[1] = {{{named("u")}, 9}};
   quotas[4] = {{{.ip = named("0:0:0:0:0:0:0:1")}, 5}};
   using Components = std::vector<protocol::DescribeClientQuotasRequest::Component>;
@@ -226,7 +257,8 @@ TEST_CASE("describe: a filter selects by name, by default or by type, and a stri
     if (!entries) return std::string(to_string(entries.error().code));
     std::string values;
     for (const auto& entry : *entries) {
-      for (const auto& value : entry.values) values += std::to_string(static_cast<int>(value.value));
+      for (const auto& value : entry.values)
+        values += std::to_string(static_cast<int>(value.value));
       values += ' ';
     }
     return values;

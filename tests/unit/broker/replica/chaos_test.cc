@@ -19,14 +19,17 @@ class Chaos {
  public:
   explicit Chaos(std::uint64_t seed) : cluster_(options(seed)), random_(RandomStream(seed)) {
     for (BrokerId id = 1; id <= brokers; ++id) {
-      // Slow, so that a power cut often finds something that is written and not yet synced; and some fail.
+      // Slow, so that a power cut often finds something that is written and not yet synced; and
+      // some fail.
       cluster_.world().disk(cluster_.node(id)).sync_time = {1ms, 20ms, 200ms};
     }
     set_sync_errors({1, 2000});
     for (int i = 0; i < partitions; ++i) {
-      const std::vector<ConfigEdit> config = {{"min.insync.replicas", "2"}, {"segment.bytes", "1000"}};
-      names_.push_back(
-          cluster_.topic("topic-" + std::to_string(i), {1 + i, 1 + (i + 1) % brokers, 1 + (i + 2) % brokers}, config));
+      const std::vector<ConfigEdit> config = {{"min.insync.replicas", "2"},
+                                              {"segment.bytes", "1000"}};
+      names_.push_back(cluster_.topic("topic-" + std::to_string(i),
+                                      {1 + i, 1 + (i + 1) % brokers, 1 + (i + 2) % brokers},
+                                      config));
     }
   }
 
@@ -50,7 +53,8 @@ class Chaos {
       REQUIRE(settles(name));
       const std::vector<std::string> values = cluster_.log_of(cluster_.at(name).leader, name);
       for (BrokerId id = 1; id <= brokers; ++id) CHECK(cluster_.log_of(id, name) == values);
-      for (const std::string& value : acknowledged_[i]) CHECK(std::ranges::count(values, value) == 1);
+      for (const std::string& value : acknowledged_[i])
+        CHECK(std::ranges::count(values, value) == 1);
       acknowledged += acknowledged_[i].size();
     }
   }
@@ -70,7 +74,9 @@ class Chaos {
     options.brokers = brokers;
     return options;
   }
-  std::int64_t sample(std::int64_t below) { return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below))); }
+  std::int64_t sample(std::int64_t below) {
+    return static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(below)));
+  }
   BrokerId any_broker() { return static_cast<BrokerId>(1 + sample(brokers)); }
 
   // To the leader in the metadata, or to a broker that may still take itself for the leader.
@@ -125,16 +131,18 @@ class Chaos {
   // As an operator, or what supervises processes, would.
   void restart_failed() {
     for (BrokerId id = 1; id <= brokers; ++id) {
-      if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_delay)) continue;
-      if (!cluster_.replicas(id).disk_failure() && cluster_.replicas(id).offline().empty()) continue;
+      if (!cluster_.up(id) || cluster_.world().now() < after(restarted_[id], operator_delay))
+        continue;
+      if (!cluster_.replicas(id).disk_failure() && cluster_.replicas(id).offline().empty())
+        continue;
       restarted_[id] = cluster_.world().now();
       cluster_.world().kill(cluster_.node(id));
       cluster_.world().restart(cluster_.node(id), std::chrono::milliseconds(sample(2000)));
     }
   }
 
-  // While the others have everything, and are left alone until it has been fetched from them: with two copies gone, or in doubt,
-  // there is no promise left.
+  // While the others have everything, and are left alone until it has been fetched from them: with
+  // two copies gone, or in doubt, there is no promise left.
   void replace_disk(BrokerId id) {
     heal();
     for (const TopicIdPartition& name : names_) REQUIRE(settles(name));
@@ -146,7 +154,8 @@ class Chaos {
     set_sync_errors({1, 2000});
   }
   void set_sync_errors(Ratio ratio) {
-    for (BrokerId id = 1; id <= brokers; ++id) cluster_.world().disk(cluster_.node(id)).sync_error = ratio;
+    for (BrokerId id = 1; id <= brokers; ++id)
+      cluster_.world().disk(cluster_.node(id)).sync_error = ratio;
   }
 
   void heal() {
@@ -162,7 +171,8 @@ class Chaos {
       }
       return true;
     }));
-    cluster_.run_for(timeout);  // A request that still has no response after this time was lost with its broker.
+    // A request that still has no response after this time was lost with its broker.
+    cluster_.run_for(timeout);
     note();
   }
 
@@ -177,7 +187,9 @@ class Chaos {
 
 }  // namespace
 
-TEST_CASE("chaos: whatever happens to brokers and links, what was acknowledged stays, and the replicas agree") {
+TEST_CASE(
+    "chaos: whatever happens to brokers and links, what was acknowledged stays, and the replicas "
+    "agree") {
   std::size_t acknowledged = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     INFO("seed " << seed);

@@ -28,8 +28,9 @@ struct CompactingCluster : ReplicaCluster {
   }
   /// Appends at the leader, and lets followers learn that it is committed.
   void write(const protocol::BatchView& batch) {
-    with_replica(at(name).leader,
-                 [&](Partition& leader) { REQUIRE(leader.log().append(batch, leader.leader_epoch()).has_value()); });
+    with_replica(at(name).leader, [&](Partition& leader) {
+      REQUIRE(leader.log().append(batch, leader.leader_epoch()).has_value());
+    });
     run_for(2s);
   }
   void write(const std::string& records) { write(keyed_batch(records)); }
@@ -44,8 +45,10 @@ struct CompactingCluster : ReplicaCluster {
   std::string on_disk(BrokerId id) {
     std::vector<protocol::BatchView> batches;
     with_replica(id, [&](Partition& replica) {
-      for (std::int64_t offset = 0; offset < replica.log_end_offset(); offset = batches.back().next_offset()) {
-        const Result<ReadResult> read = replica.log().read(offset, {.upper_bound = INT64_MAX, .max_bytes = 1, .from_disk = true});
+      for (std::int64_t offset = 0; offset < replica.log_end_offset();
+           offset = batches.back().next_offset()) {
+        const Result<ReadResult> read = replica.log().read(
+            offset, {.upper_bound = INT64_MAX, .max_bytes = 1, .from_disk = true});
         REQUIRE(read.has_value());
         batches.push_back(protocol::BatchView::parse(read->batches.at(0)).value());
       }
@@ -55,7 +58,8 @@ struct CompactingCluster : ReplicaCluster {
   void damage_and_scrub(BrokerId id, std::int64_t offset) {
     with_replica(id, [&](Partition& replica) {
       const std::string path = replica.log().segments().holding(offset)->path;
-      const auto file = replica.log().context().disk.open(path, OpenMode::write, no_deadline).value();
+      const auto file =
+          replica.log().context().disk.open(path, OpenMode::write, no_deadline).value();
       REQUIRE(file->write_at(30, std::vector{Slice::copy_of("rot")}, no_deadline).has_value());
       REQUIRE(replica.scrub(offset, 1000).has_value());
     });
@@ -67,11 +71,13 @@ struct CompactingCluster : ReplicaCluster {
   }
 };
 
-constexpr protocol::BatchOptions in_transaction{.producer_id = 7, .producer_epoch = 0, .transactional = true};
+constexpr protocol::BatchOptions in_transaction{
+    .producer_id = 7, .producer_epoch = 0, .transactional = true};
 
 }  // namespace
 
-TEST_CASE_METHOD(CompactingCluster, "compaction: a follower that was away starts over only if it has missed a purge") {
+TEST_CASE_METHOD(CompactingCluster,
+                 "compaction: a follower that was away starts over only if it has missed a purge") {
   write("a=1 b=1");
   const auto while_away = [&](const protocol::BatchView& batch) {
     take_away(2);
@@ -91,7 +97,8 @@ TEST_CASE_METHOD(CompactingCluster, "compaction: a follower that was away starts
   }
 }
 
-TEST_CASE_METHOD(CompactingCluster, "compaction: a leader does not purge while a live follower catches up") {
+TEST_CASE_METHOD(CompactingCluster,
+                 "compaction: a leader does not purge while a live follower catches up") {
   cut_link(1, 2);
   write("a=1 a");
   REQUIRE(run_until([&] { return partition(1, name)->high_watermark() == 2; }));
@@ -99,8 +106,9 @@ TEST_CASE_METHOD(CompactingCluster, "compaction: a leader does not purge while a
   CHECK(on_disk(1) == "1:a");
 }
 
-TEST_CASE_METHOD(CompactingCluster,
-                 "compaction: after an unclean election a replica gets back what lost records had superseded") {
+TEST_CASE_METHOD(
+    CompactingCluster,
+    "compaction: after an unclean election a replica gets back what lost records had superseded") {
   set_config("table", "unclean.leader.election.enable", "true");
   write("a=1");
   take_away(2);
@@ -112,7 +120,8 @@ TEST_CASE_METHOD(CompactingCluster,
   CHECK(on_disk(1) == "0:a=1");
 }
 
-TEST_CASE_METHOD(CompactingCluster, "compaction: a repair brings back neither a deleted key nor an aborted record") {
+TEST_CASE_METHOD(CompactingCluster,
+                 "compaction: a repair brings back neither a deleted key nor an aborted record") {
   write("a=1 b=1");
   partition(2, name)->log().close_active_segment();
   write("a");
@@ -130,7 +139,10 @@ TEST_CASE_METHOD(CompactingCluster, "compaction: a repair brings back neither a 
   }
 }
 
-TEST_CASE_METHOD(CompactingCluster, "compaction: records without keys, and DeleteRecords, are refused") {
+TEST_CASE_METHOD(CompactingCluster,
+                 "compaction: records without keys, and DeleteRecords, are refused") {
   CHECK(produce_now(1, name, "value") == ErrorCode::invalid_record);
-  with_replica(1, [](Partition& leader) { CHECK(leader.delete_records_before(0).error().code == ErrorCode::policy_violation); });
+  with_replica(1, [](Partition& leader) {
+    CHECK(leader.delete_records_before(0).error().code == ErrorCode::policy_violation);
+  });
 }

@@ -8,14 +8,18 @@ using namespace faultline::testing;
 namespace {
 
 std::unique_ptr<DataDirectory> formatted(Env& env) {
-  const std::string meta = "version=1\ncluster.id=test-cluster\nnode.id=1\ndirectory.id=" + to_string(Uuid::of(2, 1)) + "\n";
+  const std::string meta =
+      "version=1\ncluster.id=test-cluster\nnode.id=1\ndirectory.id=" + to_string(Uuid::of(2, 1)) +
+      "\n";
   REQUIRE(replace_file(env.disk, "meta.properties", Slice::copy_of(meta), no_deadline).has_value());
   return DataDirectory::open(env, 1, 5s).value();
 }
 
 }  // namespace
 
-TEST_CASE("data directory: what was not finished is cleared away, a log that does not say whose it is is kept, and told") {
+TEST_CASE(
+    "data directory: what was not finished is cleared away, a log that does not say whose it is is "
+    "kept, and told") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
     REQUIRE(env.disk.create_directory("events-0", no_deadline).has_value());
@@ -24,9 +28,14 @@ TEST_CASE("data directory: what was not finished is cleared away, a log that doe
     REQUIRE(env.disk.create_directory("backup-20250101", no_deadline).has_value());
     REQUIRE(env.disk.create_directory("backup-20250101/orders-0", no_deadline).has_value());
     CHECK(directory->partitions().find_logs()->empty());
-    CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());  // not a log: it is left alone
+    // not a log: it is left alone
+    CHECK(env.disk.list("backup-20250101/orders-0", no_deadline).has_value());
 
-    REQUIRE(directory->partitions().create_log({"orders", 0}, Uuid::of(1, 1), {}).value()->close().has_value());
+    REQUIRE(directory->partitions()
+                .create_log({"orders", 0}, Uuid::of(1, 1), {})
+                .value()
+                ->close()
+                .has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);
     // One that holds something has lost its checkpoint, and is refused later, not removed.
     const std::unique_ptr<File> segment =
@@ -36,7 +45,8 @@ TEST_CASE("data directory: what was not finished is cleared away, a log that doe
     REQUIRE(env.disk.remove("orders-0/log-checkpoint", no_deadline).has_value());
     REQUIRE(directory->partitions().find_logs()->size() == 1);
     REQUIRE(env.disk.remove("orders-0/partition.metadata", no_deadline).has_value());
-    CHECK(directory->partitions().find_logs()->front().topic_id == Uuid::of(1, 1));  // restored from its second copy
+    // restored from its second copy
+    CHECK(directory->partitions().find_logs()->front().topic_id == Uuid::of(1, 1));
     for (const std::string& copy : {std::string(), "." + to_string(Uuid::of(1, 1))})
       REQUIRE(env.disk.remove("orders-0/partition.metadata" + copy, no_deadline).has_value());
     CHECK(directory->partitions().find_logs().error() == Errc::corrupt);
@@ -44,11 +54,17 @@ TEST_CASE("data directory: what was not finished is cleared away, a log that doe
   });
 }
 
-TEST_CASE("data directory: no name of a topic is taken for that of a log on its way out, which goes at the next start") {
+TEST_CASE(
+    "data directory: no name of a topic is taken for that of a log on its way out, which goes at "
+    "the next start") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     const std::unique_ptr<DataDirectory> directory = formatted(env);
     for (const std::string topic : {"deleted.orders", "deleted", "orders"}) {
-      REQUIRE(directory->partitions().create_log({topic, 0}, Uuid::of(1, 1), {}).value()->close().has_value());
+      REQUIRE(directory->partitions()
+                  .create_log({topic, 0}, Uuid::of(1, 1), {})
+                  .value()
+                  ->close()
+                  .has_value());
     }
     CHECK(directory->partitions().find_logs()->size() == 3);
     REQUIRE(env.disk.rename("orders-0", "deleted~1", no_deadline).has_value());

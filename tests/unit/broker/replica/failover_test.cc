@@ -17,8 +17,8 @@ bool leads(ReplicaCluster& cluster, BrokerId id, const TopicIdPartition& name) {
   return cluster.has(id, name) && cluster.partition(id, name)->leads();
 }
 
-/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the broker is down, and has synced
-/// both.
+/// Damages the checkpoint of orders-0, and the extent that could stand in for it. Requires: the
+/// broker is down, and has synced both.
 void lose_checkpoint(ReplicaCluster& cluster, BrokerId id) {
   REQUIRE(cluster.world().rot(cluster.node(id), "orders-0/log-checkpoint"));
   for (int i = 0; i < 20; ++i) cluster.world().rot(cluster.node(id), extents_file);
@@ -51,7 +51,9 @@ TEST_CASE("failover: what only the old leader had is cut off, what was acknowled
   for (const BrokerId id : {1, 2, 3}) CHECK(cluster.log_of(id, name) == Values{"a", "b"});
 }
 
-TEST_CASE("failover: replicas take no records from a leader of an old epoch, and it refuses a fetch of a newer one") {
+TEST_CASE(
+    "failover: replicas take no records from a leader of an old epoch, and it refuses a fetch of a "
+    "newer one") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -72,7 +74,8 @@ TEST_CASE("failover: replicas take no records from a leader of an old epoch, and
   CHECK(code == ErrorCode::unknown_leader_epoch);
 }
 
-TEST_CASE("failover: a leader that has not heard of a larger minimum yet commits nothing below it") {
+TEST_CASE(
+    "failover: a leader that has not heard of a larger minimum yet commits nothing below it") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -81,7 +84,8 @@ TEST_CASE("failover: a leader that has not heard of a larger minimum yet commits
   cluster.cut_link(1, 2);
   const auto waits = cluster.produce(1, name, "b");
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr == std::vector<BrokerId>{1}; }));
-  REQUIRE(cluster.at(name).elr == std::vector<BrokerId>{2});  // which may lead next, and does not have it
+  // which may lead next, and does not have it
+  REQUIRE(cluster.at(name).elr == std::vector<BrokerId>{2});
   cluster.run_for(1s);
   CHECK(waits->pending());
   CHECK(cluster.produce_now(1, name, "c") == ErrorCode::not_enough_replicas);
@@ -113,7 +117,8 @@ TEST_CASE("failover: a restarted leader leads in a new epoch, or not at all") {
 TEST_CASE("failover: a follower that was wiped is stripped, fetches everything and joins again") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
-  for (const char* value : {"a", "b", "c"}) CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
+  for (const char* value : {"a", "b", "c"})
+    CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
   cluster.world().crash(cluster.node(3));
   cluster.run_for(100ms);
   cluster.wipe(3);
@@ -140,7 +145,9 @@ TEST_CASE("failover: a log that is refused is kept, and dropped once another rep
   CHECK(cluster.log_of(1, name) == Values{"a"});
 }
 
-TEST_CASE("failover: a log that is refused is kept while the leader that the metadata name does not respond") {
+TEST_CASE(
+    "failover: a log that is refused is kept while the leader that the metadata name does not "
+    "respond") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {2, 1});
   CHECK(cluster.produce_now(2, name, "a") == ErrorCode::none);
@@ -160,7 +167,9 @@ TEST_CASE("failover: a log that is refused is kept while the leader that the met
   CHECK(cluster.log_of(1, name) == Values{"a"});
 }
 
-TEST_CASE("failover: a log that only the disk has kept from being opened is not dropped, though another replica leads it") {
+TEST_CASE(
+    "failover: a log that only the disk has kept from being opened is not dropped, though another "
+    "replica leads it") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -191,7 +200,8 @@ TEST_CASE("failover: the only replica of a partition stays offline if its log is
   CHECK(cluster.replicas(1).log_state(name)->end == controller::no_log);
 }
 
-TEST_CASE("failover: a disk that fails takes its broker out, and nothing that was acknowledged with it") {
+TEST_CASE(
+    "failover: a disk that fails takes its broker out, and nothing that was acknowledged with it") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -219,9 +229,11 @@ TEST_CASE("failover: a disk that fails takes its broker out, and nothing that wa
 }
 
 TEST_CASE(
-    "failover: a replica that acknowledged from the page cache and lost power is not trusted, though the topic syncs by now") {
+    "failover: a replica that acknowledged from the page cache and lost power is not trusted, "
+    "though the topic syncs by now") {
   ReplicaCluster cluster;
-  const TopicIdPartition name = cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}, {"flush.messages", "1000"}});
+  const TopicIdPartition name =
+      cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}, {"flush.messages", "1000"}});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.world().crash(cluster.node(2));
   wait_until_fenced(cluster, 2);
@@ -239,7 +251,9 @@ TEST_CASE(
   CHECK(cluster.log_of(2, name) == Values{"a"});
 }
 
-TEST_CASE("failover: when a log fails under its leader, requests that wait for it fail at once, and no others") {
+TEST_CASE(
+    "failover: when a log fails under its leader, requests that wait for it fail at once, and no "
+    "others") {
   ReplicaCluster cluster;
   const TopicIdPartition failing = cluster.topic("orders", {1, 2, 3});
   const TopicIdPartition other = cluster.topic("events", {1, 2, 3});
@@ -259,17 +273,22 @@ TEST_CASE("failover: when a log fails under its leader, requests that wait for i
   CHECK(leads(cluster, 1, other));
 }
 
-TEST_CASE("failover: followers soon ask a leader again that has not heard of its election, and then less and less often") {
+TEST_CASE(
+    "failover: followers soon ask a leader again that has not heard of its election, and then less "
+    "and less often") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   cluster.power_loss(1, 100ms);
   wait_until_fenced(cluster, 1);
-  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 3 && leads(cluster, 2, name); }));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.at(name).isr.size() == 3 && leads(cluster, 2, name); }));
   cluster.cut_from_controller(1);
   REQUIRE(cluster.controller().elect_leader(name, controller::Election::preferred).has_value());
   cluster.commit();
   cluster.fetches_from.clear();
-  const auto follow_the_first = [&](BrokerId id) { return cluster.partition(id, name)->leader() == 1; };
+  const auto follow_the_first = [&](BrokerId id) {
+    return cluster.partition(id, name)->leader() == 1;
+  };
   REQUIRE(cluster.run_until([&] { return follow_the_first(2) && follow_the_first(3); }));
   // Two followers: the pauses are 5, 10, 20 ms ... and in the end 200 ms.
   cluster.run_for(100ms);
@@ -283,14 +302,16 @@ TEST_CASE("failover: after a power cut of all brokers everything acknowledged is
     ReplicaCluster::Options options;
     options.seed = seed;
     ReplicaCluster cluster(options);
-    const TopicIdPartition name = cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
+    const TopicIdPartition name =
+        cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
     Values acknowledged;
     for (int round = 0; round < 3; ++round) {
       const BrokerId leader = cluster.at(name).leader;
       REQUIRE(cluster.run_until([&] { return leads(cluster, leader, name); }));
       for (int i = 0; i < 5; ++i) {
         const std::string value = std::to_string(round) + "." + std::to_string(i);
-        if (cluster.produce_now(leader, name, value) == ErrorCode::none) acknowledged.push_back(value);
+        if (cluster.produce_now(leader, name, value) == ErrorCode::none)
+          acknowledged.push_back(value);
       }
       for (int i = 0; i < 5; ++i) cluster.produce(leader, name, "unanswered");
       cluster.run_for(3ms);

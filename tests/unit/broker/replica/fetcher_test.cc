@@ -19,12 +19,17 @@ struct FetcherRun {
 
   FetcherRun(Env& environment, std::function<Result<FetchResponse>(const FetchRequest&)> response)
       : env(environment),
-        peers{.fetch = [response = std::move(response)](BrokerId, const FetchRequest& request, Time) { return response(request); },
+        peers{.fetch = [response = std::move(response)](BrokerId, const FetchRequest& request,
+                                                        Time) { return response(request); },
               .read = {},
               .alter_partition = {}},
         fetcher(env, peers,
-                {.self = self, .wait_max = 100ms, .timeout = 1s, .bytes_max = 10 << 20, .partition_bytes_max = 1 << 20}, leader,
-                throttle),
+                {.self = self,
+                 .wait_max = 100ms,
+                 .timeout = 1s,
+                 .bytes_max = 10 << 20,
+                 .partition_bytes_max = 1 << 20},
+                leader, throttle),
         tasks(env.tasks) {
     fetcher.set_broker_epoch(5);
   }
@@ -40,7 +45,8 @@ struct FetcherRun {
 
 /// Returns the response of a leader that has one record for each partition, but has room only for
 /// the partitions that `fits` accepts.
-FetchResponse one_record_where(const FetchRequest& request, const std::function<bool(std::int32_t)>& fits) {
+FetchResponse one_record_where(const FetchRequest& request,
+                               const std::function<bool(std::int32_t)>& fits) {
   FetchResponse response;
   for (const FetchRequest::Topic& topic : request.topics) {
     auto& responses = response.responses.emplace_back();
@@ -58,18 +64,22 @@ FetchResponse one_record_where(const FetchRequest& request, const std::function<
   return response;
 }
 
-/// A leader with sessions and without records. It reports a partition only in the first response of a session.
+/// A leader with sessions and without records. It reports a partition only in the first response of
+/// a session.
 Result<FetchResponse> nothing_new(Env& env, const FetchRequest& request) {
   TRY(sleep_until(after(env.clock.now(), 100ms)));
   FetchResponse response;
-  if (request.session_epoch == 0) response = one_record_where(request, [](std::int32_t) { return false; });
+  if (request.session_epoch == 0)
+    response = one_record_where(request, [](std::int32_t) { return false; });
   response.session_id = 7;
   return response;
 }
 
 }  // namespace
 
-TEST_CASE("fetcher: a partition at rest is not named, leaves the session with its role, and a failure begins a new session") {
+TEST_CASE(
+    "fetcher: a partition at rest is not named, leaves the session with its role, and a failure "
+    "begins a new session") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition stays(env, {}, 0);
     LonePartition leaves(env, {}, 1);
@@ -80,7 +90,9 @@ TEST_CASE("fetcher: a partition at rest is not named, leaves the session with it
       if (requests.size() == 5) return Error(Errc::timed_out);
       return nothing_new(env, request);
     });
-    leaves.host.fetch_changed = [&](Partition& partition, BrokerId) { fetching.fetcher.look_at(partition); };
+    leaves.host.fetch_changed = [&](Partition& partition, BrokerId) {
+      fetching.fetcher.look_at(partition);
+    };
     fetching.run({&stays, &leaves}, 2s);
     REQUIRE(requests.size() > 6);
     CHECK(requests[1].topics.at(0).partitions.size() == 2);
@@ -94,7 +106,9 @@ TEST_CASE("fetcher: a partition at rest is not named, leaves the session with it
   });
 }
 
-TEST_CASE("fetcher: on a slow network it asks for less until a response arrives in time, and then for more again") {
+TEST_CASE(
+    "fetcher: on a slow network it asks for less until a response arrives in time, and then for "
+    "more again") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
     std::int32_t fits = 1 << 20;
@@ -139,7 +153,9 @@ TEST_CASE("fetcher: what is in sync comes first, unless it took all of the last 
   });
 }
 
-TEST_CASE("fetcher: a partition whose next batch goes only in front has its turn, however busy its neighbours are") {
+TEST_CASE(
+    "fetcher: a partition whose next batch goes only in front has its turn, however busy its "
+    "neighbours are") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition before(env, {}, 0);
     LonePartition large(env, {}, 1);
@@ -162,7 +178,9 @@ TEST_CASE("fetcher: a partition whose next batch goes only in front has its turn
   });
 }
 
-TEST_CASE("fetcher: a replica counts as catching up while it lacks what is committed, and not when it is about to join") {
+TEST_CASE(
+    "fetcher: a replica counts as catching up while it lacks what is committed, and not when it is "
+    "about to join") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition late(env, {}, 0, {1});
     const Slice batch = batch_of("x");

@@ -9,7 +9,8 @@ using namespace faultline;
 
 namespace {
 
-/// Begins an epoch, gives up after `timeout`, and closes the log. Returns: what came of the closing, and of opening it again.
+/// Begins an epoch, gives up after `timeout`, and closes the log. Returns: what came of the
+/// closing, and of opening it again.
 std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration timeout) {
   sim::Options options{.seed = seed};
   // So uneven that one operation may overtake another.
@@ -31,7 +32,9 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration tim
       ended.first = log->close();
     }
     const auto again = PartitionLog::open(context, "t-0", LogOpen::existing, {}, report);
-    if (again) ended.second = (*again)->latest_epoch() == 7 ? Result<>() : Error(Errc::corrupt, "the epoch is gone");
+    if (again)
+      ended.second =
+          (*again)->latest_epoch() == 7 ? Result<>() : Error(Errc::corrupt, "the epoch is gone");
   });
   world.run_for(10s);
   return ended;
@@ -39,7 +42,9 @@ std::pair<Result<>, Result<>> give_up_and_close(std::uint64_t seed, Duration tim
 
 }  // namespace
 
-TEST_CASE("log: a save may be cancelled at any moment, and the next save finds the files as they should be") {
+TEST_CASE(
+    "log: a save may be cancelled at any moment, and the next save finds the files as they should "
+    "be") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     for (Duration timeout = 1ms; timeout < 80ms; timeout += 2ms) {
       const auto [closed, opened] = give_up_and_close(seed, timeout);

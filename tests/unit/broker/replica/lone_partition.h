@@ -14,7 +14,8 @@ struct LonePartition {
   TopicConfig config;
   std::shared_ptr<Partition> partition;
 
-  LonePartition(Env& env, const TopicConfig& settings, std::int32_t index = 0, const std::vector<BrokerId>& isr = {1, 2})
+  LonePartition(Env& env, const TopicConfig& settings, std::int32_t index = 0,
+                const std::vector<BrokerId>& isr = {1, 2})
       : host{.env = env,
              .self = self,
              .lag_time_max = 10s,
@@ -30,11 +31,16 @@ struct LonePartition {
         config(settings) {
     RecoveryReport report;
     const LogConfig log_config = log_config_of(config, host.disk_timeout);
-    auto log =
-        PartitionLog::open(LogContext::of(env), "orders-" + std::to_string(index), LogOpen::create, log_config, report).value();
-    partition = std::make_shared<Partition>(host, Uuid::of(1, 1), TopicPartition{"orders", index}, config, std::move(log));
+    auto log = PartitionLog::open(LogContext::of(env), "orders-" + std::to_string(index),
+                                  LogOpen::create, log_config, report)
+                   .value();
+    partition = std::make_shared<Partition>(host, Uuid::of(1, 1), TopicPartition{"orders", index},
+                                            config, std::move(log));
     REQUIRE(partition->configure(config).has_value());
-    REQUIRE(partition->begin_following({.leader = leader, .leader_epoch = epoch, .replicas = {1, 2}, .isr = isr}).has_value());
+    REQUIRE(partition
+                ->begin_following(
+                    {.leader = leader, .leader_epoch = epoch, .replicas = {1, 2}, .isr = isr})
+                .has_value());
   }
 
   /// Delivers a leader's response with these batches. They start at the follower's log end, and are
@@ -60,7 +66,9 @@ struct LonePartition {
   bool may_fetch() const { return partition->fetch_due(leader) != no_deadline; }
 };
 
-inline void wait(Env& env, Duration time) { REQUIRE(sleep_until(after(env.clock.now(), time)).has_value()); }
+inline void wait(Env& env, Duration time) {
+  REQUIRE(sleep_until(after(env.clock.now(), time)).has_value());
+}
 
 /// Runs `body` to completion as a node's only task.
 inline void on_a_node(const std::function<void(sim::World&, sim::NodeId, Env&)>& body) {

@@ -11,8 +11,11 @@ constexpr std::int32_t next_epoch = epoch + 1;
 
 void lead(LonePartition& lone, std::vector<BrokerId> isr) {
   lone.partition->end_role();
-  const replication::PartitionState state{
-      .leader = self, .leader_epoch = next_epoch, .partition_epoch = 1, .replicas = {leader, self}, .isr = std::move(isr)};
+  const replication::PartitionState state{.leader = self,
+                                          .leader_epoch = next_epoch,
+                                          .partition_epoch = 1,
+                                          .replicas = {leader, self},
+                                          .isr = std::move(isr)};
   REQUIRE(lone.partition->begin_leading(state).has_value());
 }
 
@@ -81,7 +84,8 @@ TEST_CASE("partition: a consumer that waits for a repair is told when the leader
     const std::unique_ptr<File> file = env.disk.open(path, OpenMode::write, no_deadline).value();
     const Slice rotten = Slice::copy_of("rotten");
     constexpr std::uint64_t in_first_value = 80;
-    REQUIRE(file->write_at(in_first_value, std::span<const Slice>(&rotten, 1), no_deadline).has_value());
+    REQUIRE(file->write_at(in_first_value, std::span<const Slice>(&rotten, 1), no_deadline)
+                .has_value());
     lone.host.repair = [](Partition& replica) { replica.end_role(); };
     const Outcome<PartitionRead> read = lone.partition->read(0, 1 << 20, true);
     REQUIRE_FALSE(read.has_value());
@@ -110,21 +114,24 @@ TEST_CASE("partition: nothing is thrown away by settings that are not the topic'
   });
 }
 
-TEST_CASE("partition: a member that was refused counts on while a copy of the proposal may be on its way") {
+TEST_CASE(
+    "partition: a member that was refused counts on while a copy of the proposal may be on its "
+    "way") {
   const bool repeated = GENERATE(false, true);
   on_a_node([&](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
-    const Peers peers{.fetch = {},
-                      .read = {},
-                      .alter_partition = [&](const protocol::AlterPartitionRequest& request, Time,
-                                             bool& sent_again) -> Result<protocol::AlterPartitionResponse> {
-                        sent_again = repeated;
-                        protocol::AlterPartitionResponse response;
-                        auto& topic = response.topics.emplace_back();
-                        topic.topic_id = request.topics.at(0).topic_id;
-                        topic.partitions.emplace_back().error_code = ErrorCode::ineligible_replica;
-                        return response;
-                      }};
+    const Peers peers{
+        .fetch = {},
+        .read = {},
+        .alter_partition = [&](const protocol::AlterPartitionRequest& request, Time,
+                               bool& sent_again) -> Result<protocol::AlterPartitionResponse> {
+          sent_again = repeated;
+          protocol::AlterPartitionResponse response;
+          auto& topic = response.topics.emplace_back();
+          topic.topic_id = request.topics.at(0).topic_id;
+          topic.partitions.emplace_back().error_code = ErrorCode::ineligible_replica;
+          return response;
+        }};
     IsrUpdates updates(env, peers, self);
     updates.set_broker_epoch(7);
     TaskGroup tasks(env.tasks);

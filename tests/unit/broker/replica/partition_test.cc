@@ -4,7 +4,8 @@
 using namespace faultline;
 using namespace faultline::testing;
 
-TEST_CASE("partition: with its disk full, a follower asks on only from where what it has is durable") {
+TEST_CASE(
+    "partition: with its disk full, a follower asks on only from where what it has is durable") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     TopicConfig config;
     config.segment_bytes = 300;  // two batches
@@ -15,8 +16,8 @@ TEST_CASE("partition: with its disk full, a follower asks on only from where wha
     PartitionLog& log = follower.partition->log();
     REQUIRE(log.durable_end() == 1);
 
-    // There is space for the batch that goes into the first segment, not for those of the second; and the first is still being
-    // synced.
+    // There is space for the batch that goes into the first segment, not for those of the second;
+    // and the first is still being synced.
     world.disk(node).sync_time = {.min = 5s};
     world.disk(node).capacity_bytes = world.disk_used_bytes(node) + 200;
     follower.respond(3);
@@ -50,7 +51,9 @@ TEST_CASE("partition: a disk that does not respond for disk.timeout.ms takes the
   });
 }
 
-TEST_CASE("partition: with its disk full, a follower that its leader has trimmed past waits for space to start over") {
+TEST_CASE(
+    "partition: with its disk full, a follower that its leader has trimmed past waits for space to "
+    "start over") {
   on_a_node([](sim::World& world, sim::NodeId node, Env& env) {
     LonePartition follower(env, {});
     follower.respond(2);
@@ -77,15 +80,17 @@ TEST_CASE("partition: with its disk full, a follower that its leader has trimmed
   });
 }
 
-TEST_CASE("partition: a log that a cut has emptied names no epoch before records have come, whatever the watermark is") {
+TEST_CASE(
+    "partition: a log that a cut has emptied names no epoch before records have come, whatever the "
+    "watermark is") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     follower.respond(2);
     wait(env, 1s);
     const PartitionLog& log = follower.partition->log();
     const auto names_epoch = [&] {
-      return replication::epoch_held({log.log_start(), log.log_end(), log.epochs()}, log.noted_high_watermark()) !=
-             replication::no_epoch;
+      return replication::epoch_held({log.log_start(), log.log_end(), log.epochs()},
+                                     log.noted_high_watermark()) != replication::no_epoch;
     };
     CHECK(names_epoch());
     protocol::FetchResponse::Topic::Partition response;
@@ -108,7 +113,9 @@ TEST_CASE("partition: a log that a cut has emptied names no epoch before records
   });
 }
 
-TEST_CASE("partition: a record that was deleted from the front of a batch is not found by its time, but the next one is") {
+TEST_CASE(
+    "partition: a record that was deleted from the front of a batch is not found by its time, but "
+    "the next one is") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     const auto dated = [](const std::vector<std::int64_t>& dates) {
@@ -134,7 +141,8 @@ TEST_CASE("partition: a record that was deleted from the front of a batch is not
   });
 }
 
-TEST_CASE("partition: settings that its log could not take over are not in force, and are tried again") {
+TEST_CASE(
+    "partition: settings that its log could not take over are not in force, and are tried again") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});
     TopicConfig config;
@@ -149,7 +157,8 @@ TEST_CASE("partition: settings that its log could not take over are not in force
   });
 }
 
-TEST_CASE("partition: a time that never ends, as Kafka's users write it, is as long as a log can count") {
+TEST_CASE(
+    "partition: a time that never ends, as Kafka's users write it, is as long as a log can count") {
   TopicConfig config;
   config.retention_ms = INT64_MAX;
   config.segment_ms = INT64_MAX;

@@ -15,7 +15,8 @@ struct RottenCluster : ReplicaCluster {
   /// Values of the same length, so that batches are, too.
   TopicIdPartition filled_topic(std::vector<BrokerId> brokers) {
     const TopicIdPartition name = topic("orders", brokers);
-    for (const char* value : {"a", "b", "c"}) REQUIRE(produce_now(brokers.front(), name, value) == ErrorCode::none);
+    for (const char* value : {"a", "b", "c"})
+      REQUIRE(produce_now(brokers.front(), name, value) == ErrorCode::none);
     REQUIRE(run_until([&] { return settled(name); }));
     for (const BrokerId id : brokers) forget_tail(id, name);
     return name;
@@ -35,11 +36,13 @@ struct RottenCluster : ReplicaCluster {
     in_fiber(id, [this, id, name, offset, byte] {
       Disk& disk = world().env(node(id)).disk;
       const std::size_t batch_bytes = batch_of("a").size();
-      const std::uint64_t index = static_cast<std::uint64_t>(offset) * batch_bytes + (byte == 0 ? batch_bytes - 2 : byte);
+      const std::uint64_t index =
+          static_cast<std::uint64_t>(offset) * batch_bytes + (byte == 0 ? batch_bytes - 2 : byte);
       const std::string path = partition(id, name)->log().directory() + "/" + segment_file_name(0);
       const std::unique_ptr<File> file = disk.open(path, OpenMode::write, no_deadline).value();
       const std::uint8_t old = file->read_at(index, 1, no_deadline).value()[0];
-      const Slice rotten = Slice::copy_of(std::vector<std::uint8_t>{static_cast<std::uint8_t>(old ^ 4)});
+      const Slice rotten =
+          Slice::copy_of(std::vector<std::uint8_t>{static_cast<std::uint8_t>(old ^ 4)});
       REQUIRE(file->write_at(index, std::span<const Slice>(&rotten, 1), no_deadline).has_value());
       REQUIRE(file->sync(no_deadline).has_value());
     });
@@ -49,7 +52,8 @@ struct RottenCluster : ReplicaCluster {
   Values read(BrokerId id, const TopicIdPartition& name, std::int64_t offset) {
     Values values;
     in_fiber(id, [&, this] {
-      const Outcome<PartitionRead> read = partition(id, name)->read(offset, 1 << 20, true, ReadFrom::any_replica);
+      const Outcome<PartitionRead> read =
+          partition(id, name)->read(offset, 1 << 20, true, ReadFrom::any_replica);
       values = read ? values_of(read->records) : Values{std::string(to_string(read.error().code))};
     });
     return values;
@@ -67,9 +71,12 @@ struct RottenCluster : ReplicaCluster {
 
 }  // namespace
 
-TEST_CASE("repair: what has rotted at one replica is read there all the same, and it keeps its standing") {
-  const BrokerId id = GENERATE(1, 2);                                  // the leader, a follower
-  const std::size_t byte = GENERATE(as<std::size_t>(), 0, 3, 10, 13);  // the value, the offset, the length, the leader epoch
+TEST_CASE(
+    "repair: what has rotted at one replica is read there all the same, and it keeps its "
+    "standing") {
+  const BrokerId id = GENERATE(1, 2);  // the leader, a follower
+  // the value, the offset, the length, the leader epoch
+  const std::size_t byte = GENERATE(as<std::size_t>(), 0, 3, 10, 13);
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
   const metadata::PartitionRecord before = cluster.at(name);
@@ -91,7 +98,9 @@ TEST_CASE("repair: a follower gets from its leader what has rotted there") {
   CHECK(cluster.log_of(3, name) == Values{"a", "b", "c", "d"});
 }
 
-TEST_CASE("repair: a leader that cannot read a record which is not committed gives it up, and the followers catch up") {
+TEST_CASE(
+    "repair: a leader that cannot read a record which is not committed gives it up, and the "
+    "followers catch up") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2, 3});
   cluster.set_config("orders", "min.insync.replicas", "2");
@@ -104,11 +113,14 @@ TEST_CASE("repair: a leader that cannot read a record which is not committed giv
   const bool eligible_one_has_lost_its_disk = GENERATE(false, true);
   if (eligible_one_has_lost_its_disk) cluster.wipe(cluster.at(name).elr.front());
   for (const BrokerId id : {2, 3}) cluster.start(id);
-  REQUIRE(cluster.run_until([&] { return cluster.up(2) && cluster.up(3) && cluster.settled(name); }));
+  REQUIRE(
+      cluster.run_until([&] { return cluster.up(2) && cluster.up(3) && cluster.settled(name); }));
   CHECK(cluster.log_of(1, name) == Values{"a", "b", "c"});
 }
 
-TEST_CASE("repair: the only eligible replica gives up a record that no other has, unless it knows that it was committed") {
+TEST_CASE(
+    "repair: the only eligible replica gives up a record that no other has, unless it knows that "
+    "it was committed") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.set_config("orders", "min.insync.replicas", "2");
@@ -128,7 +140,9 @@ TEST_CASE("repair: the only eligible replica gives up a record that no other has
   if (is_committed) CHECK(cluster.at(name).isr.size() < 2);
 }
 
-TEST_CASE("repair: the last replica in sync gets a damaged batch from one that fell behind, and keeps what only it has") {
+TEST_CASE(
+    "repair: the last replica in sync gets a damaged batch from one that fell behind, and keeps "
+    "what only it has") {
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.world().crash(cluster.node(2));
@@ -152,8 +166,10 @@ TEST_CASE("repair: two replicas that are damaged at different positions repair e
   cluster.rot(2, name, 0);
   const BrokerId first = GENERATE(1, 2);
   const BrokerId second = 3 - first;
-  CHECK(cluster.read(first, name, first == 1 ? 2 : 0) == (first == 1 ? Values{"c"} : Values{"a", "b", "c"}));
-  CHECK(cluster.read(second, name, second == 1 ? 2 : 0) == (second == 1 ? Values{"c"} : Values{"a", "b", "c"}));
+  CHECK(cluster.read(first, name, first == 1 ? 2 : 0) ==
+        (first == 1 ? Values{"c"} : Values{"a", "b", "c"}));
+  CHECK(cluster.read(second, name, second == 1 ? 2 : 0) ==
+        (second == 1 ? Values{"c"} : Values{"a", "b", "c"}));
   CHECK(cluster.log_of(1, name) == cluster.log_of(2, name));
 }
 
@@ -164,7 +180,8 @@ TEST_CASE("repair: two replicas that are damaged at the same position do not wai
   int refused = 0;
   const auto read = [&](BrokerId id) {
     cluster.on(id, [&cluster, &refused, name, id] {
-      const Outcome<PartitionRead> response = cluster.partition(id, name)->read(1, 1 << 20, true, ReadFrom::any_replica);
+      const Outcome<PartitionRead> response =
+          cluster.partition(id, name)->read(1, 1 << 20, true, ReadFrom::any_replica);
       if (!response && response.error().code == ErrorCode::corrupt_message) ++refused;
     });
   };
@@ -222,7 +239,8 @@ TEST_CASE("repair: records that no client reads are scrubbed once in an interval
   CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
 }
 
-TEST_CASE("repair: a log that is written to all the time does not keep the others from being read") {
+TEST_CASE(
+    "repair: a log that is written to all the time does not keep the others from being read") {
   ReplicaCluster::Options options;
   options.replicas.scrub_interval = 3s;
   RottenCluster cluster(options);
@@ -240,7 +258,9 @@ TEST_CASE("repair: a log that is written to all the time does not keep the other
   CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});
 }
 
-TEST_CASE("repair: a log that is cut while it is being read through does not keep the others from being read") {
+TEST_CASE(
+    "repair: a log that is cut while it is being read through does not keep the others from being "
+    "read") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     TopicConfig config;
     config.segment_bytes = 300;  // two batches

@@ -54,7 +54,9 @@ ControllerConfig ReplicaCluster::default_controller() {
   config.cluster_id = "test-cluster";
   config.session_timeout = 3s;
   config.leader_balance = false;
-  config.check_config = [](metadata::ConfigScope, const metadata::ConfigValues&) { return Outcome<>(); };
+  config.check_config = [](metadata::ConfigScope, const metadata::ConfigValues&) {
+    return Outcome<>();
+  };
   config.check_config_key = [](metadata::ConfigScope, std::string_view) { return Outcome<>(); };
   return config;
 }
@@ -67,10 +69,13 @@ ReplicaCluster::ReplicaCluster(Options options)
   for (BrokerId id = 1; id <= options_.brokers; ++id) {
     const std::string name = "broker-" + std::to_string(id);
     members_[id].directory = static_cast<std::uint64_t>(id);
-    members_[id].node = world_.add_node(name, {name}, [this, id](Env& env) { run_broker(id, env); });
+    members_[id].node =
+        world_.add_node(name, {name}, [this, id](Env& env) { run_broker(id, env); });
   }
   tick();
-  REQUIRE(run_until([&] { return std::ranges::none_of(members_, [](const auto& member) { return member.second.fenced; }); }));
+  REQUIRE(run_until([&] {
+    return std::ranges::none_of(members_, [](const auto& member) { return member.second.fenced; });
+  }));
 }
 
 ReplicaCluster::~ReplicaCluster() { ending_ = true; }
@@ -102,11 +107,13 @@ void ReplicaCluster::spread() {
 
 void ReplicaCluster::learn(Member& member) {
   if (member.learned == records_.size() && member.image.applied() != 0) return;
-  for (; member.learned < records_.size(); ++member.learned) REQUIRE(member.image.apply(records_[member.learned]).has_value());
+  for (; member.learned < records_.size(); ++member.learned)
+    REQUIRE(member.image.apply(records_[member.learned]).has_value());
   member.replicas->learn(member.image, member.epoch);
 }
 
-TopicIdPartition ReplicaCluster::topic(const std::string& name, std::vector<BrokerId> replicas, std::vector<ConfigEdit> config) {
+TopicIdPartition ReplicaCluster::topic(const std::string& name, std::vector<BrokerId> replicas,
+                                       std::vector<ConfigEdit> config) {
   controller::NewTopic wanted;
   wanted.name = name;
   wanted.assignment = {std::move(replicas)};
@@ -123,8 +130,10 @@ TopicIdPartition ReplicaCluster::topic(const std::string& name, std::vector<Brok
   return partition;
 }
 
-void ReplicaCluster::set_config(const std::string& topic, const std::string& key, const std::string& value) {
-  REQUIRE(controller_.alter_config(metadata::ConfigScope::topic, topic, {{key, value}}, false).has_value());
+void ReplicaCluster::set_config(const std::string& topic, const std::string& key,
+                                const std::string& value) {
+  REQUIRE(controller_.alter_config(metadata::ConfigScope::topic, topic, {{key, value}}, false)
+              .has_value());
   commit();
 }
 
@@ -133,14 +142,16 @@ void ReplicaCluster::set_config(const std::string& topic, const std::string& key
 void ReplicaCluster::run_broker(BrokerId id, Env& env) {
   Member& member = members_.at(id);
   const Uuid directory_id = Uuid::of(2, member.directory);
-  const std::string meta =
-      "version=1\ncluster.id=test-cluster\nnode.id=" + std::to_string(id) + "\ndirectory.id=" + to_string(directory_id) + "\n";
+  const std::string meta = "version=1\ncluster.id=test-cluster\nnode.id=" + std::to_string(id) +
+                           "\ndirectory.id=" + to_string(directory_id) + "\n";
   if (!replace_file(env.disk, "meta.properties", Slice::copy_of(meta), no_deadline)) return;
-  Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(env, id, options_.replicas.disk_timeout);
+  Result<std::unique_ptr<DataDirectory>> directory =
+      DataDirectory::open(env, id, options_.replicas.disk_timeout);
   if (!directory) return;
   ReplicasConfig config = options_.replicas;
   config.broker_id = id;
-  Result<std::unique_ptr<Replicas>> opened = Replicas::open(env, (*directory)->partitions(), config, peers_of(id, env));
+  Result<std::unique_ptr<Replicas>> opened =
+      Replicas::open(env, (*directory)->partitions(), config, peers_of(id, env));
   if (!opened) {
     if (opened.error() == Errc::cancelled) return;
     FAIL("broker " << id << ": " << to_string(opened.error()));
@@ -183,7 +194,8 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
   request.broker_id = id;
   request.cluster_id = options_.controller.cluster_id;
   request.endpoints = {{"PLAINTEXT", "broker-" + std::to_string(id), 9092}};
-  if (const auto rack = options_.racks.find(id); rack != options_.racks.end()) request.rack = rack->second;
+  if (const auto rack = options_.racks.find(id); rack != options_.racks.end())
+    request.rack = rack->second;
   request.directories = {Uuid::of(2, member.directory)};
   request.previous_epoch = std::exchange(member.previous_epoch, metadata::no_broker_epoch);
   const auto begin_incarnation = [&] {
@@ -203,7 +215,8 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
       begin_incarnation();
     }
     if (!member.cut_off && !registered) {
-      const Outcome<metadata::BrokerEpoch> epoch = controller_.register_broker(world_.now(), request);
+      const Outcome<metadata::BrokerEpoch> epoch =
+          controller_.register_broker(world_.now(), request);
       if (epoch) {
         registered = true;
         member.epoch = *epoch;
@@ -212,7 +225,8 @@ void ReplicaCluster::register_and_heartbeat(BrokerId id, Env& env, Replicas& rep
       }
     } else if (!member.cut_off) {
       const bool failed = replicas.disk_failure().has_value();
-      const auto response = controller_.heartbeat(world_.now(), {id, member.epoch, replicas.applied(), failed, false});
+      const auto response = controller_.heartbeat(
+          world_.now(), {id, member.epoch, replicas.applied(), failed, false});
       if (response) {
         member.fenced = response->fenced;
         wanted = response->log_ends_wanted;
@@ -286,7 +300,8 @@ struct ReplicaCluster::Call {
   Event responded;
 };
 
-Result<FetchResponse> ReplicaCluster::fetch(BrokerId from, BrokerId to, Env& env, const FetchRequest& request, Time deadline) {
+Result<FetchResponse> ReplicaCluster::fetch(BrokerId from, BrokerId to, Env& env,
+                                            const FetchRequest& request, Time deadline) {
   TRY(sleep_until(after(env.clock.now(), 1ms)));
   if (!linked(from, to) || !up(to)) return Error(Errc::closed);
   ++fetches_from[to];
@@ -301,7 +316,8 @@ Result<FetchResponse> ReplicaCluster::fetch(BrokerId from, BrokerId to, Env& env
   TRY(sleep_until(after(env.clock.now(), 1ms)));
   if (!linked(from, to)) return Error(Errc::closed);
   for (const auto& topic : call->response->responses) {
-    for (const auto& partition : topic.partitions) fetched_bytes_by[from] += partition.records.size();
+    for (const auto& partition : topic.partitions)
+      fetched_bytes_by[from] += partition.records.size();
   }
   return std::move(*call->response);
 }
@@ -335,12 +351,14 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
         if (request.replica_state.replica_id == replication::no_broker) {
           ++repair_reads;
           const auto max_bytes = static_cast<std::size_t>(wanted.partition_max_bytes);
-          const ReadFrom from = request.isolation_level == 0 ? ReadFrom::any_log : ReadFrom::any_replica;
+          const ReadFrom from =
+              request.isolation_level == 0 ? ReadFrom::any_log : ReadFrom::any_replica;
           const Outcome<> epoch = (*found)->check_leader_epoch(wanted.current_leader_epoch, from);
-          const Reader reader = request.isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
-          Outcome<PartitionRead> read = epoch
-                                            ? (*found)->read(wanted.fetch_offset, max_bytes, true, from, OnDamage::refuse, reader)
-                                            : Outcome<PartitionRead>(epoch.error());
+          const Reader reader =
+              request.isolation_level == 0 ? Reader::consumer : Reader::committed_consumer;
+          Outcome<PartitionRead> read = epoch ? (*found)->read(wanted.fetch_offset, max_bytes, true,
+                                                               from, OnDamage::refuse, reader)
+                                              : Outcome<PartitionRead>(epoch.error());
           if (read) reply.aborted_transactions = read->aborted;
           if (read) reply.records = std::move(read->records);
           if (!read) reply.error_code = read.error().code;
@@ -348,8 +366,8 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
           continue;
         }
         ReplicaFetch fetch;
-        fetch.follower = {request.replica_state.replica_id, request.replica_state.replica_epoch, wanted.fetch_offset,
-                          wanted.log_start_offset};
+        fetch.follower = {request.replica_state.replica_id, request.replica_state.replica_epoch,
+                          wanted.fetch_offset, wanted.log_start_offset};
         fetch.leader_epoch = wanted.current_leader_epoch;
         fetch.last_fetched_epoch = wanted.last_fetched_epoch;
         fetch.max_bytes = static_cast<std::size_t>(wanted.partition_max_bytes);
@@ -357,11 +375,14 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
         reply.error_code = read.error_code;
         reply.high_watermark = read.high_watermark;
         reply.log_start_offset = read.log_start_offset;
-        if (read.diverging) reply.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
+        if (read.diverging)
+          reply.diverging_epoch = {read.diverging->epoch, read.diverging->end_offset};
         const bool new_bounds = (*found)->has_new_bounds_for(request.replica_state.replica_id);
-        worth_it = worth_it || new_bounds || read.error_code != ErrorCode::none || read.diverging || !read.records.empty();
+        worth_it = worth_it || new_bounds || read.error_code != ErrorCode::none || read.diverging ||
+                   !read.records.empty();
         if (read.error_code == ErrorCode::none && !read.diverging)
-          (*found)->note_bounds_sent(request.replica_state.replica_id, read.high_watermark, read.log_start_offset);
+          (*found)->note_bounds_sent(request.replica_state.replica_id, read.high_watermark,
+                                     read.log_start_offset);
         reply.records = std::move(read.records);
         if (watched.size() < 1000) {
           (*found)->watchers().add(news, Reader::follower);
@@ -376,7 +397,8 @@ FetchResponse ReplicaCluster::serve_fetch(BrokerId id, Env& env, const FetchRequ
   }
 }
 
-Result<protocol::AlterPartitionResponse> ReplicaCluster::alter(BrokerId id, const protocol::AlterPartitionRequest& request) {
+Result<protocol::AlterPartitionResponse> ReplicaCluster::alter(
+    BrokerId id, const protocol::AlterPartitionRequest& request) {
   if (members_.at(id).cut_off) return Error(Errc::timed_out);
   ++alter_requests;
   protocol::AlterPartitionResponse response;
@@ -390,7 +412,8 @@ Result<protocol::AlterPartitionResponse> ReplicaCluster::alter(BrokerId id, cons
       change.partition = {topic.topic_id, wanted.partition_index};
       change.leader_epoch = wanted.leader_epoch;
       change.partition_epoch = wanted.partition_epoch;
-      for (const auto& member : wanted.new_isr_with_epochs) change.isr.push_back({member.broker_id, member.broker_epoch});
+      for (const auto& member : wanted.new_isr_with_epochs)
+        change.isr.push_back({member.broker_id, member.broker_epoch});
       auto& reply = responses.partitions.emplace_back();
       reply.partition_index = wanted.partition_index;
       const Outcome<metadata::PartitionRecord> decided = controller_.alter_partition(change);
@@ -418,8 +441,10 @@ void ReplicaCluster::on(BrokerId id, std::function<void()> work) {
   member.news->set();
 }
 
-std::shared_ptr<Produced> ReplicaCluster::produce(BrokerId id, const TopicIdPartition& name, const std::string& value,
-                                                  std::int16_t acks, Duration timeout, const protocol::BatchOptions& options) {
+std::shared_ptr<Produced> ReplicaCluster::produce(BrokerId id, const TopicIdPartition& name,
+                                                  const std::string& value, std::int16_t acks,
+                                                  Duration timeout,
+                                                  const protocol::BatchOptions& options) {
   auto produced = std::make_shared<Produced>();
   on(id, [this, id, name, acks, timeout, produced, batch = batch_of(value, options)] {
     const auto found = replicas(id).partition(name.topic_id, name.partition);
@@ -434,24 +459,29 @@ std::shared_ptr<Produced> ReplicaCluster::produce(BrokerId id, const TopicIdPart
       return;
     }
     produced->base_offset = appended->base_offset;
-    const Outcome<> done = (*found)->wait_committed(appended->ticket, acks, after(world_.env(node(id)).clock.now(), timeout));
+    const Outcome<> done = (*found)->wait_committed(
+        appended->ticket, acks, after(world_.env(node(id)).clock.now(), timeout));
     produced->code = done ? ErrorCode::none : done.error().code;
   });
   return produced;
 }
 
-ErrorCode ReplicaCluster::produce_now(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks) {
+ErrorCode ReplicaCluster::produce_now(BrokerId id, const TopicIdPartition& name,
+                                      const std::string& value, std::int16_t acks) {
   const std::shared_ptr<Produced> produced = produce(id, name, value, acks);
   REQUIRE(run_until([&] { return !produced->pending(); }));
   return *produced->code;
 }
 
-std::vector<std::string> ReplicaCluster::consume(BrokerId id, const TopicIdPartition& name, ReadFrom from) {
+std::vector<std::string> ReplicaCluster::consume(BrokerId id, const TopicIdPartition& name,
+                                                 ReadFrom from) {
   auto values = std::make_shared<std::optional<std::vector<std::string>>>();
   on(id, [this, id, name, from, values] {
     const std::shared_ptr<Partition> partition = this->partition(id, name);
-    Outcome<PartitionRead> read = partition->read(partition->log_start_offset(), 1 << 20, true, from);
-    *values = read ? values_of(read->records) : std::vector<std::string>{std::string(to_string(read.error().code))};
+    Outcome<PartitionRead> read =
+        partition->read(partition->log_start_offset(), 1 << 20, true, from);
+    *values = read ? values_of(read->records)
+                   : std::vector<std::string>{std::string(to_string(read.error().code))};
   });
   REQUIRE(run_until([&] { return values->has_value(); }));
   return **values;
@@ -476,10 +506,13 @@ std::vector<std::string> ReplicaCluster::log_of(BrokerId id, const TopicIdPartit
 
 bool ReplicaCluster::settled(const TopicIdPartition& name) {
   const metadata::PartitionRecord& record = at(name);
-  if (record.leader == metadata::no_broker || !has(record.leader, name) || !partition(record.leader, name)->leads()) return false;
+  if (record.leader == metadata::no_broker || !has(record.leader, name) ||
+      !partition(record.leader, name)->leads())
+    return false;
   const std::int64_t end = partition(record.leader, name)->log_end_offset();
   return std::ranges::all_of(record.replicas, [&](BrokerId id) {
-    return has(id, name) && replication::contains(record.isr, id) && partition(id, name)->log_end_offset() == end &&
+    return has(id, name) && replication::contains(record.isr, id) &&
+           partition(id, name)->log_end_offset() == end &&
            partition(id, name)->high_watermark() == end;
   });
 }

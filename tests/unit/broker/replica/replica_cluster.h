@@ -69,7 +69,8 @@ class ReplicaCluster {
   void commit();
   /// Creates a topic with one partition on these brokers, and waits until all have applied the
   /// change. The first broker leads.
-  TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas, std::vector<ConfigEdit> config = {});
+  TopicIdPartition topic(const std::string& name, std::vector<BrokerId> replicas,
+                         std::vector<ConfigEdit> config = {});
   void set_config(const std::string& topic, const std::string& key, const std::string& value);
 
   // --- brokers ---
@@ -99,12 +100,16 @@ class ReplicaCluster {
   // --- clients ---
   /// Runs on the broker's node, in a fiber of its own.
   void on(BrokerId id, std::function<void()> work);
-  std::shared_ptr<Produced> produce(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks = -1,
-                                    Duration timeout = 20s, const protocol::BatchOptions& options = {});
+  std::shared_ptr<Produced> produce(BrokerId id, const TopicIdPartition& name,
+                                    const std::string& value, std::int16_t acks = -1,
+                                    Duration timeout = 20s,
+                                    const protocol::BatchOptions& options = {});
   /// Produces, and waits for the response.
-  ErrorCode produce_now(BrokerId id, const TopicIdPartition& name, const std::string& value, std::int16_t acks = -1);
+  ErrorCode produce_now(BrokerId id, const TopicIdPartition& name, const std::string& value,
+                        std::int16_t acks = -1);
   /// Returns all values that a consumer can read from the broker.
-  std::vector<std::string> consume(BrokerId id, const TopicIdPartition& name, ReadFrom from = ReadFrom::leader);
+  std::vector<std::string> consume(BrokerId id, const TopicIdPartition& name,
+                                   ReadFrom from = ReadFrom::leader);
   /// Returns all values in the log, up to its end.
   std::vector<std::string> log_of(BrokerId id, const TopicIdPartition& name);
   /// Returns whether all in-sync replicas have the same records, and the leader's high watermark is
@@ -136,11 +141,14 @@ class ReplicaCluster {
   void learn(Member& member);
   void tick();
   Peers peers_of(BrokerId id, Env& env);
-  Result<protocol::FetchResponse> fetch(BrokerId from, BrokerId to, Env& env, const protocol::FetchRequest& request,
-                                        Time deadline);
-  Result<protocol::AlterPartitionResponse> alter(BrokerId id, const protocol::AlterPartitionRequest& request);
+  Result<protocol::FetchResponse> fetch(BrokerId from, BrokerId to, Env& env,
+                                        const protocol::FetchRequest& request, Time deadline);
+  Result<protocol::AlterPartitionResponse> alter(BrokerId id,
+                                                 const protocol::AlterPartitionRequest& request);
   protocol::FetchResponse serve_fetch(BrokerId id, Env& env, const protocol::FetchRequest& request);
-  bool linked(BrokerId a, BrokerId b) const { return !cut_links_.contains({std::min(a, b), std::max(a, b)}); }
+  bool linked(BrokerId a, BrokerId b) const {
+    return !cut_links_.contains({std::min(a, b), std::max(a, b)});
+  }
 
   const Options options_;
   Controller controller_;

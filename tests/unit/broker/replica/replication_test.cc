@@ -35,7 +35,8 @@ TEST_CASE("replicas: acks=1 waits for the leader's disk alone, acks=-1 for the f
   CHECK(cluster.consume(1, name) == Values{"a", "b"});
 }
 
-TEST_CASE("replicas: a follower that stays away leaves the ISR, and comes back when it has caught up") {
+TEST_CASE(
+    "replicas: a follower that stays away leaves the ISR, and comes back when it has caught up") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   cluster.cut_link(1, 3);
@@ -47,7 +48,9 @@ TEST_CASE("replicas: a follower that stays away leaves the ISR, and comes back w
   CHECK(cluster.log_of(3, name) == Values{"a"});
 }
 
-TEST_CASE("replicas: below the minimum nothing is accepted with acks=all, and what was appended is not acknowledged") {
+TEST_CASE(
+    "replicas: below the minimum nothing is accepted with acks=all, and what was appended is not "
+    "acknowledged") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2}, {{"min.insync.replicas", "2"}});
   cluster.cut_link(1, 2);
@@ -63,7 +66,8 @@ TEST_CASE("replicas: below the minimum nothing is accepted with acks=all, and wh
   CHECK(cluster.consume(1, name) == Values{"a", "c"});
 }
 
-TEST_CASE("replicas: a lost response of AlterPartition is asked for again, and the ISR ends up right") {
+TEST_CASE(
+    "replicas: a lost response of AlterPartition is asked for again, and the ISR ends up right") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.lose_responses = 2;
@@ -74,12 +78,14 @@ TEST_CASE("replicas: a lost response of AlterPartition is asked for again, and t
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
 }
 
-TEST_CASE("replicas: what is committed is noted for the next start, by the leader and by followers") {
+TEST_CASE(
+    "replicas: what is committed is noted for the next start, by the leader and by followers") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
-  for (const BrokerId id : {1, 2}) CHECK(cluster.partition(id, name)->log().noted_high_watermark() == 1);
+  for (const BrokerId id : {1, 2})
+    CHECK(cluster.partition(id, name)->log().noted_high_watermark() == 1);
 }
 
 TEST_CASE("replicas: a duplicate waits for what its original waits for") {

@@ -7,7 +7,8 @@ using Values = std::vector<std::string>;
 
 namespace {
 
-TopicIdPartition many(ReplicaCluster& cluster, const std::string& topic, int partitions, const std::vector<BrokerId>& replicas) {
+TopicIdPartition many(ReplicaCluster& cluster, const std::string& topic, int partitions,
+                      const std::vector<BrokerId>& replicas) {
   controller::NewTopic wanted;
   wanted.name = topic;
   wanted.assignment.assign(static_cast<std::size_t>(partitions), replicas);
@@ -15,15 +16,17 @@ TopicIdPartition many(ReplicaCluster& cluster, const std::string& topic, int par
   REQUIRE(created.has_value());
   cluster.commit();
   REQUIRE(cluster.run_until([&] {
-    return std::ranges::all_of(replicas,
-                               [&](BrokerId broker) { return cluster.replicas(broker).applied() >= cluster.image().applied(); });
+    return std::ranges::all_of(replicas, [&](BrokerId broker) {
+      return cluster.replicas(broker).applied() >= cluster.image().applied();
+    });
   }));
   return {created->id, 0};
 }
 
 }  // namespace
 
-TEST_CASE("topics: one that is deleted goes from every broker, and one of the same name begins empty") {
+TEST_CASE(
+    "topics: one that is deleted goes from every broker, and one of the same name begins empty") {
   ReplicaCluster cluster;
   const TopicIdPartition first = cluster.topic("orders", {1, 2});
   CHECK(cluster.produce_now(1, first, "a") == ErrorCode::none);
@@ -34,13 +37,16 @@ TEST_CASE("topics: one that is deleted goes from every broker, and one of the sa
   const TopicIdPartition second = cluster.topic("orders", {1, 2});
   REQUIRE(cluster.run_until([&] { return !waits->pending(); }));
   CHECK_FALSE(cluster.has(1, first));
-  CHECK(cluster.replicas(1).partition(first.topic_id, 0).error().code == ErrorCode::unknown_topic_id);
+  CHECK(cluster.replicas(1).partition(first.topic_id, 0).error().code ==
+        ErrorCode::unknown_topic_id);
   CHECK(cluster.produce_now(1, second, "c") == ErrorCode::none);
   CHECK(cluster.log_of(1, second) == Values{"c"});
   CHECK(cluster.log_of(2, second) == Values{"c"});
 }
 
-TEST_CASE("topics: a broker that was away drops what is gone, but not before it knows that it is up to date") {
+TEST_CASE(
+    "topics: a broker that was away drops what is gone, but not before it knows that it is up to "
+    "date") {
   ReplicaCluster cluster;
   const TopicIdPartition gone = cluster.topic("gone", {1, 2});
   const TopicIdPartition kept = cluster.topic("kept", {1, 2});
@@ -76,7 +82,8 @@ TEST_CASE("topics: a broker may lose power at any moment while a log goes that i
     cluster.commit();
     cluster.run_for(delay);
     cluster.power_loss(1, 10ms);
-    REQUIRE(cluster.run_until([&] { return cluster.up(1) && cluster.replicas(1).partitions().empty(); }));
+    REQUIRE(cluster.run_until(
+        [&] { return cluster.up(1) && cluster.replicas(1).partitions().empty(); }));
   }
 }
 
@@ -86,14 +93,18 @@ TEST_CASE("topics: a partition that moves is copied to where it goes and dropped
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   REQUIRE(cluster.controller().reassign(name, std::vector<BrokerId>{2, 3}).has_value());
   cluster.commit();
-  REQUIRE(cluster.run_until([&] { return cluster.at(name).replicas == std::vector<BrokerId>{2, 3} && cluster.settled(name); }));
+  REQUIRE(cluster.run_until([&] {
+    return cluster.at(name).replicas == std::vector<BrokerId>{2, 3} && cluster.settled(name);
+  }));
   CHECK(cluster.log_of(3, name) == Values{"a"});
   REQUIRE(cluster.run_until([&] { return cluster.replicas(1).partitions().empty(); }));
-  CHECK(cluster.replicas(1).partition("orders", 0).error().code == ErrorCode::not_leader_or_follower);
+  CHECK(cluster.replicas(1).partition("orders", 0).error().code ==
+        ErrorCode::not_leader_or_follower);
   CHECK(cluster.produce_now(cluster.at(name).leader, name, "b") == ErrorCode::none);
 }
 
-TEST_CASE("topics: a replica that goes and comes back while its leader is silent is fetched for again") {
+TEST_CASE(
+    "topics: a replica that goes and comes back while its leader is silent is fetched for again") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
@@ -103,9 +114,11 @@ TEST_CASE("topics: a replica that goes and comes back while its leader is silent
   REQUIRE(cluster.run_until([&] { return cluster.replicas(3).partitions().empty(); }));
   REQUIRE(cluster.controller().reassign(name, std::vector<BrokerId>{1, 2, 3}).has_value());
   cluster.commit();
-  REQUIRE(cluster.run_until([&] { return cluster.has(3, name) && cluster.partition(3, name)->leader() == 1; }));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.has(3, name) && cluster.partition(3, name)->leader() == 1; }));
   cluster.world().resume(cluster.node(1));
-  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 3 && cluster.settled(name); }));
+  REQUIRE(
+      cluster.run_until([&] { return cluster.at(name).isr.size() == 3 && cluster.settled(name); }));
   CHECK(cluster.log_of(3, name) == Values{"a"});
 }
 
@@ -114,7 +127,8 @@ TEST_CASE("topics: settings reach the logs and the leader's rules while they run
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.set_config("orders", "min.insync.replicas", "2");
   cluster.set_config("orders", "segment.bytes", "1000");
-  REQUIRE(cluster.run_until([&] { return cluster.partition(2, name)->log().config().segment_bytes == 1000; }));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.partition(2, name)->log().config().segment_bytes == 1000; }));
   cluster.world().crash(cluster.node(2));
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1; }));
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::not_enough_replicas);
@@ -122,36 +136,46 @@ TEST_CASE("topics: settings reach the logs and the leader's rules while they run
   REQUIRE(cluster.run_until([&] { return cluster.produce_now(1, name, "b") == ErrorCode::none; }));
 }
 
-TEST_CASE("topics: deleted records are deleted on followers too, and one that was away starts where the leader does") {
+TEST_CASE(
+    "topics: deleted records are deleted on followers too, and one that was away starts where the "
+    "leader does") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2, 3});
   CHECK(cluster.produce_now(1, name, "a") == ErrorCode::none);
   cluster.world().crash(cluster.node(3));
-  for (const char* value : {"b", "c", "d"}) CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
+  for (const char* value : {"b", "c", "d"})
+    CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
   std::optional<std::int64_t> start;
   cluster.on(1, [&] {
     Partition& leader = *cluster.partition(1, name);
     const Deletion deletion = leader.delete_records_before(3).value();
     start = leader.wait_deleted(deletion, no_deadline).value();
   });
-  REQUIRE(cluster.run_until([&] { return start.has_value() && cluster.partition(2, name)->log_start_offset() == 3; }));
+  REQUIRE(cluster.run_until(
+      [&] { return start.has_value() && cluster.partition(2, name)->log_start_offset() == 3; }));
   cluster.start(3);
-  REQUIRE(cluster.run_until([&] { return cluster.settled(name) && cluster.partition(3, name)->log_start_offset() == 3; }));
+  REQUIRE(cluster.run_until([&] {
+    return cluster.settled(name) && cluster.partition(3, name)->log_start_offset() == 3;
+  }));
   CHECK(cluster.log_of(3, name) == Values{"d"});
   CHECK(cluster.produce_now(1, name, "e") == ErrorCode::none);
 }
 
-TEST_CASE("topics: a deletion is not over before the followers have carried it out, and is not undone by the next leader") {
+TEST_CASE(
+    "topics: a deletion is not over before the followers have carried it out, and is not undone by "
+    "the next leader") {
   ReplicaCluster cluster;
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
-  for (const char* value : {"a", "b", "c"}) CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
+  for (const char* value : {"a", "b", "c"})
+    CHECK(cluster.produce_now(1, name, value) == ErrorCode::none);
   cluster.cut_link(1, 2);
   std::vector<ErrorCode> responses;
   const auto remove = [&](std::int64_t offset, Duration timeout) {
     cluster.on(1, [&, offset, timeout] {
       Partition& leader = *cluster.partition(1, name);
       const Deletion deletion = leader.delete_records_before(offset).value();
-      const Outcome<std::int64_t> low = leader.wait_deleted(deletion, after(cluster.world().now(), timeout));
+      const Outcome<std::int64_t> low =
+          leader.wait_deleted(deletion, after(cluster.world().now(), timeout));
       responses.push_back(low ? ErrorCode::none : low.error().code);
       if (low) CHECK(*low == offset);
     });
@@ -168,7 +192,8 @@ TEST_CASE("topics: a deletion is not over before the followers have carried it o
   CHECK(responses.back() == ErrorCode::none);
   CHECK(cluster.world().now() - asked < 2s);
   cluster.world().crash(cluster.node(1));
-  REQUIRE(cluster.run_until([&] { return cluster.at(name).leader == 2 && cluster.partition(2, name)->leads(); }));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.at(name).leader == 2 && cluster.partition(2, name)->leads(); }));
   CHECK(cluster.consume(2, name) == Values{"c"});
 }
 
@@ -209,7 +234,8 @@ TEST_CASE("topics: a replica that catches up is slowed down as far as was asked 
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.world().crash(cluster.node(2));
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1; }));
-  for (int i = 0; i < 20; ++i) CHECK(cluster.produce_now(1, name, std::string(10'000, 'x')) == ErrorCode::none);
+  for (int i = 0; i < 20; ++i)
+    CHECK(cluster.produce_now(1, name, std::string(10'000, 'x')) == ErrorCode::none);
   cluster.start(2);
   REQUIRE(cluster.run_until([&] { return cluster.image().active(2); }));
   const Time begun = cluster.world().now();
@@ -217,7 +243,9 @@ TEST_CASE("topics: a replica that catches up is slowed down as far as was asked 
   CHECK((cluster.world().now() - begun > 8s) == slow);
 }
 
-TEST_CASE("topics: a replica that has joined the in-sync set is not slowed down any more, whether it knows that or not") {
+TEST_CASE(
+    "topics: a replica that has joined the in-sync set is not slowed down any more, whether it "
+    "knows that or not") {
   ReplicaCluster::Options options;
   options.brokers = 2;
   options.replicas.lag_time_max = 20s;
@@ -225,11 +253,13 @@ TEST_CASE("topics: a replica that has joined the in-sync set is not slowed down 
   ReplicaCluster cluster(options);
   const TopicIdPartition name = cluster.topic("orders", {1, 2});
   cluster.cut_link(1, 2);
-  REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 1 && !cluster.partition(2, name)->in_sync(); }));
+  REQUIRE(cluster.run_until(
+      [&] { return cluster.at(name).isr.size() == 1 && !cluster.partition(2, name)->in_sync(); }));
   cluster.deafen(2);
   cluster.cut_link(1, 2, false);
   REQUIRE(cluster.run_until([&] { return cluster.at(name).isr.size() == 2; }));
-  // 2 has not heard of it yet. With the first of these it has had its share for a minute and a half.
+  // 2 has not heard of it yet. With the first of these it has had its share for a minute and a
+  // half.
   for (int i = 0; i < 2; ++i) {
     const auto waits = cluster.produce(1, name, std::string(18'000, 'x'));
     cluster.run_for(2s);
@@ -252,7 +282,8 @@ TEST_CASE("topics: a consumer is sent to a replica in its own rack that has what
   CHECK_FALSE(cluster.partition(2, name)->preferred_read_replica("a", 0).has_value());
 }
 
-TEST_CASE("topics: a replica that is being opened takes no role after a new registration of its broker") {
+TEST_CASE(
+    "topics: a replica that is being opened takes no role after a new registration of its broker") {
   ReplicaCluster cluster;
   cluster.topic("first", {1});
   cluster.world().stall_disk(cluster.node(1), 1s);
@@ -273,5 +304,6 @@ TEST_CASE("topics: a replica that is being opened takes no role after a new regi
   cluster.commit();
   cluster.run_for(3s);
   REQUIRE(cluster.replicas(1).partitions().size() == 2);
-  for (const std::shared_ptr<Partition>& partition : cluster.replicas(1).partitions()) CHECK_FALSE(partition->leads());
+  for (const std::shared_ptr<Partition>& partition : cluster.replicas(1).partitions())
+    CHECK_FALSE(partition->leads());
 }

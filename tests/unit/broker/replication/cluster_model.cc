@@ -36,11 +36,14 @@ void Replica::delete_before(std::int64_t offset) {
 
 bool Replica::same_log(const Replica& other) const {
   const std::int64_t from = std::max(start, other.start);
-  return end() == other.end() && from <= end() && std::equal(log.begin() + from, log.end(), other.log.begin() + from);
+  return end() == other.end() && from <= end() &&
+         std::equal(log.begin() + from, log.end(), other.log.begin() + from);
 }
 
 Cluster::Cluster(std::uint64_t seed, const Options& options)
-    : options_(options), random_(RandomSource(seed).stream("cluster")), replicas_(static_cast<std::size_t>(options.replicas)) {
+    : options_(options),
+      random_(RandomSource(seed).stream("cluster")),
+      replicas_(static_cast<std::size_t>(options.replicas)) {
   for (BrokerId id = 0; id < options_.replicas; ++id) {
     truth_.partition.replicas.push_back(id);
     truth_.brokers[id] = {++last_broker_epoch_, false, false};
@@ -51,7 +54,9 @@ Cluster::Cluster(std::uint64_t seed, const Options& options)
   publish();
 }
 
-BrokerId Cluster::random_broker() { return static_cast<BrokerId>(random_.below(static_cast<std::uint64_t>(options_.replicas))); }
+BrokerId Cluster::random_broker() {
+  return static_cast<BrokerId>(random_.below(static_cast<std::uint64_t>(options_.replicas)));
+}
 
 void Cluster::fail(std::string what) {
   if (failure_.empty()) failure_ = std::move(what);
@@ -78,7 +83,8 @@ void Cluster::step() {
     if (network_.size() > network_max || random_.chance({1, 8})) {
       network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(index));
     } else {
-      // A connection gives its peer each byte once: only questions that are asked again are doubled.
+      // A connection gives its peer each byte once: only questions that are asked again are
+      // doubled.
       const bool doubled = random_.chance({1, 8});
       deliver(index, doubled && !std::holds_alternative<Alter>(network_[index]));
     }
@@ -123,22 +129,29 @@ void Cluster::produce(BrokerId id) {
 void Cluster::delete_records(Replica& leader) {
   const std::int64_t end = std::min(leader.watermark(), leader.durable_end);
   // Often everything: where a log is empty its rules have the least to go by.
-  leader.delete_before(random_.chance({1, 2}) ? end : random_.between(std::min(leader.start, end), end));
+  leader.delete_before(random_.chance({1, 2}) ? end
+                                              : random_.between(std::min(leader.start, end), end));
   deleted_end_ = std::max(deleted_end_, leader.start);
 }
 
 void Cluster::sync(Replica& replica) {
   replica.durable_end = replica.end();
-  if (replica.leader) act(replica.leader->isr().committed().leader, replica.leader->log_moved(log_of(replica), now_));
+  if (replica.leader)
+    act(replica.leader->isr().committed().leader, replica.leader->log_moved(log_of(replica), now_));
 }
 
 // A follower fetches only what it has synced.
 void Cluster::send_fetch(BrokerId id) {
   Replica& replica = at(id);
-  if (!replica.up || !replica.follower || replica.follows == no_broker || replica.durable_end != replica.end()) return;
+  if (!replica.up || !replica.follower || replica.follows == no_broker ||
+      replica.durable_end != replica.end())
+    return;
   if (replica.follower->awaits_metadata()) return;
   const FetchPosition position = replica.follower->position(replica.follower_log());
-  network_.push_back(Fetch{id, replica.follows, position, {id, replica.broker_epoch, position.fetch_offset, replica.start}});
+  network_.push_back(Fetch{id,
+                           replica.follows,
+                           position,
+                           {id, replica.broker_epoch, position.fetch_offset, replica.start}});
 }
 
 void Cluster::deliver(std::size_t index, bool keep) {
@@ -161,7 +174,8 @@ void Cluster::receive(const Fetch& fetch) {
   out.response.high_watermark = leader.high_watermark();
   out.response.log_start = replica.start;
   const FetchCheck verdict =
-      check_fetch(fetch.position.fetch_offset, fetch.position.last_fetched_epoch, replica.epochs, replica.start, replica.end());
+      check_fetch(fetch.position.fetch_offset, fetch.position.last_fetched_epoch, replica.epochs,
+                  replica.start, replica.end());
   if (verdict.kind == FetchCheck::Kind::diverging) {
     out.response.kind = FetchResult::Kind::diverging;
     out.response.diverging = verdict.diverging;
@@ -171,9 +185,13 @@ void Cluster::receive(const Fetch& fetch) {
     const bool failed = fault_free_ ? fetch.from == unreadable_for_ : random_.chance({1, 20});
     out.response.kind = failed ? FetchResult::Kind::other_error : FetchResult::Kind::records;
     const std::int64_t count = random_.between(0, 4);
-    const std::int64_t upto = std::min(replica.end(), fetch.position.fetch_offset + count + (fault_free_ ? 1 : 0));
-    if (!failed) out.entries.assign(replica.log.begin() + fetch.position.fetch_offset, replica.log.begin() + upto);
-    act(fetch.to, leader.fetched(fetch.follower, failed ? ReadOutcome::failed : ReadOutcome::done, log_of(replica), now_));
+    const std::int64_t upto =
+        std::min(replica.end(), fetch.position.fetch_offset + count + (fault_free_ ? 1 : 0));
+    if (!failed)
+      out.entries.assign(replica.log.begin() + fetch.position.fetch_offset,
+                         replica.log.begin() + upto);
+    act(fetch.to, leader.fetched(fetch.follower, failed ? ReadOutcome::failed : ReadOutcome::done,
+                                 log_of(replica), now_));
   }
   network_.push_back(std::move(out));
 }
@@ -181,7 +199,9 @@ void Cluster::receive(const Fetch& fetch) {
 void Cluster::receive(const Fetched& fetched) {
   Replica& replica = at(fetched.to);
   if (!replica.up || !replica.follower || fetched.broker_epoch != replica.broker_epoch) return;
-  follow_step(replica, replica.follower->check(fetched.asked, fetched.response, replica.follower_log()), &fetched);
+  follow_step(replica,
+              replica.follower->check(fetched.asked, fetched.response, replica.follower_log()),
+              &fetched);
 }
 
 void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetched* fetched) {
@@ -198,16 +218,19 @@ void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetc
     replica.follower->truncated(replica.end());
   } else if (std::holds_alternative<AppendRecords>(step) && fetched != nullptr) {
     // The log takes only what goes on at its end, in an epoch that is not lower.
-    const bool fits = fetched->asked.fetch_offset == replica.end() && replica.durable_end == replica.end();
+    const bool fits =
+        fetched->asked.fetch_offset == replica.end() && replica.durable_end == replica.end();
     if (!fits) return;
-    if (!fetched->entries.empty()) replica.epochs.truncate_from(replica.end());  // one that it led without a record of its own
+    // one that it led without a record of its own
+    if (!fetched->entries.empty()) replica.epochs.truncate_from(replica.end());
     for (const Entry& entry : fetched->entries) {
       if (entry.epoch < replica.epochs.latest().value_or(0)) return;
       replica.epochs.assign(entry.epoch, replica.end());
       replica.log.push_back(entry);
     }
     replica.follower->appended(replica.end(), fetched->response.high_watermark);
-    replica.delete_before(std::min(fetched->response.log_start, replica.follower->high_watermark()));
+    replica.delete_before(
+        std::min(fetched->response.log_start, replica.follower->high_watermark()));
     if (replica.parted && replica.follower->leader_epoch() >= unclean_epoch_) {
       replica.parted = false;
       replica.checked_end = replica.start;
@@ -216,7 +239,8 @@ void Cluster::follow_step(Replica& replica, const FollowerStep& step, const Fetc
 }
 
 void Cluster::receive(const Alter& request) {
-  network_.push_back(Altered{request.from, request.broker_epoch, request.proposal.leader_epoch, alter(request)});
+  network_.push_back(
+      Altered{request.from, request.broker_epoch, request.proposal.leader_epoch, alter(request)});
 }
 
 void Cluster::receive(const Altered& response) {
@@ -229,12 +253,15 @@ void Cluster::receive(const Altered& response) {
 void Cluster::receive(const News& news) {
   Replica& replica = at(news.to);
   const Metadata& metadata = news.metadata;
-  if (!replica.up || metadata.version <= replica.metadata.version || metadata.version < registered_at_[news.to]) return;
+  if (!replica.up || metadata.version <= replica.metadata.version ||
+      metadata.version < registered_at_[news.to])
+    return;
   const bool first = replica.metadata.version == 0;
   const std::int32_t epoch = replica.metadata.partition.leader_epoch;
   replica.metadata = metadata;
   if (!first && metadata.partition.leader_epoch == epoch) {
-    if (replica.leader) act(news.to, replica.leader->learned(metadata.partition, options_.min_insync_replicas, now_));
+    if (replica.leader)
+      act(news.to, replica.leader->learned(metadata.partition, options_.min_insync_replicas, now_));
   } else if (metadata.partition.leader == news.to) {
     begin_leading(news.to);
   } else {
@@ -256,8 +283,9 @@ void Cluster::begin_leading(BrokerId id) {
   config.self = id;
   config.min_insync_replicas = options_.min_insync_replicas;
   config.lag_time_max = lag_time;
-  replica.leader = std::make_unique<Leader>(config, replica.metadata.partition, replica.metadata.brokers, replica.end(),
-                                            watermark, log_of(replica), now_);
+  replica.leader =
+      std::make_unique<Leader>(config, replica.metadata.partition, replica.metadata.brokers,
+                               replica.end(), watermark, log_of(replica), now_);
   check_new_leader(id);
   act(id, replica.leader->tick(now_));
 }
@@ -274,7 +302,8 @@ void Cluster::begin_following(BrokerId id) {
   }
 }
 
-// A connection breaks, which counts as a response that tells nothing. The request may be processed all the same, later.
+// A connection breaks, which counts as a response that tells nothing. The request may be processed
+// all the same, later.
 void Cluster::lose_response(BrokerId id) {
   Replica& replica = at(id);
   if (!replica.leader || !replica.leader->isr().in_flight()) return;
@@ -288,7 +317,8 @@ void Cluster::act(BrokerId id, const LeaderEffects& effects) {
   replica.leader->check_invariants();
   if (effects.propose) network_.push_back(Alter{id, replica.broker_epoch, *effects.propose});
   std::erase_if(replica.waiting, [&](const Replica::Waiting& waiting) {
-    const Completion completion = replica.leader->completion_of(waiting.entry.epoch, waiting.offset + 1);
+    const Completion completion =
+        replica.leader->completion_of(waiting.entry.epoch, waiting.offset + 1);
     if (completion == Completion::done) acknowledge(waiting.offset, waiting.entry);
     return completion != Completion::waiting;
   });
@@ -307,7 +337,8 @@ void Cluster::crash(BrokerId id) {
   replica.truncate(kept);
   replica.saved_watermark = watermark;
   EpochCache rebuilt;
-  for (std::int64_t i = replica.start; i < kept; ++i) rebuilt.assign(replica.log[static_cast<std::size_t>(i)].epoch, i);
+  for (std::int64_t i = replica.start; i < kept; ++i)
+    rebuilt.assign(replica.log[static_cast<std::size_t>(i)].epoch, i);
   saved.truncate_from(kept + 1);
   rebuilt.merge_noted(saved, kept);
   rebuilt.drop_before(replica.start);
@@ -324,7 +355,8 @@ void Cluster::restart(BrokerId id) {
 
 void Cluster::heal() {
   fault_free_ = true;
-  // One fault stays: the records that one of the followers needs cannot be read. The others must do without it.
+  // One fault stays: the records that one of the followers needs cannot be read. The others must do
+  // without it.
   if (random_.chance({1, 4})) unreadable_for_ = random_broker();
   for (BrokerId id = 0; id < options_.replicas; ++id) {
     if (!at(id).up) restart(id);
@@ -354,7 +386,8 @@ void Cluster::heal() {
 void Cluster::acknowledge(std::int64_t offset, const Entry& entry) {
   if (entry.epoch < unclean_epoch_) return;
   const auto [iterator, fresh] = acknowledged_.emplace(offset, entry);
-  if (!fresh && iterator->second != entry) fail("two records acknowledged at offset " + std::to_string(iterator->first));
+  if (!fresh && iterator->second != entry)
+    fail("two records acknowledged at offset " + std::to_string(iterator->first));
 }
 
 void Cluster::elected_uncleanly(const Replica& leader) {
@@ -364,11 +397,13 @@ void Cluster::elected_uncleanly(const Replica& leader) {
   lose_what_lacks(leader);
 }
 
-// What this leader lacks, or would lack after a crash, is lost, and replicas that have it must cut it off.
+// What this leader lacks, or would lack after a crash, is lost, and replicas that have it must cut
+// it off.
 void Cluster::lose_what_lacks(const Replica& leader) {
   const auto lost = [&](const auto& known) {
     const auto& [offset, entry] = known;
-    return offset >= leader.start && (offset >= leader.durable_end || leader.log[static_cast<std::size_t>(offset)] != entry);
+    return offset >= leader.start &&
+           (offset >= leader.durable_end || leader.log[static_cast<std::size_t>(offset)] != entry);
   };
   std::erase_if(acknowledged_, lost);
   std::erase_if(committed_, lost);
@@ -377,15 +412,17 @@ void Cluster::lose_what_lacks(const Replica& leader) {
 
 void Cluster::check_new_leader(BrokerId id) {
   const Replica& replica = at(id);
-  // News of an old election may come late: its leader is fenced by all other replicas, and acknowledges nothing more.
+  // News of an old election may come late: its leader is fenced by all other replicas, and
+  // acknowledges nothing more.
   if (replica.metadata.partition.leader_epoch != truth_.partition.leader_epoch) return;
   // Until it heard of its election it followed the leader before, and may have cut its log.
   if (std::exchange(unclean_leader_begins_, false)) lose_what_lacks(replica);
   for (const auto& [offset, entry] : acknowledged_) {
     if (offset < std::min(replica.start, deleted_end_)) continue;
-    if (offset < replica.start || offset >= replica.end() || replica.log[static_cast<std::size_t>(offset)] != entry) {
-      return fail("the leader of epoch " + std::to_string(replica.metadata.partition.leader_epoch) + " lost offset " +
-                  std::to_string(offset));
+    if (offset < replica.start || offset >= replica.end() ||
+        replica.log[static_cast<std::size_t>(offset)] != entry) {
+      return fail("the leader of epoch " + std::to_string(replica.metadata.partition.leader_epoch) +
+                  " lost offset " + std::to_string(offset));
     }
   }
 }
@@ -398,7 +435,8 @@ void Cluster::check() {
     for (std::int64_t& at = replica.checked_end; at < watermark; ++at) {
       const Entry& entry = replica.log[static_cast<std::size_t>(at)];
       const auto [known, fresh] = committed_.emplace(at, entry);
-      if (!fresh && known->second != entry) return fail("logs differ below the watermark, at offset " + std::to_string(at));
+      if (!fresh && known->second != entry)
+        return fail("logs differ below the watermark, at offset " + std::to_string(at));
     }
     replica.checked_end = std::min(replica.checked_end, replica.end());
   }
@@ -416,7 +454,8 @@ void Cluster::check_converged() {
     if (without && contains(partition.isr, id) && !at(id).same_log(leader))
       return fail("stuck: one that gets no records stays in the ISR");
   }
-  if (leader.leader->high_watermark() != leader.end()) return fail("stuck: the watermark does not reach the end");
+  if (leader.leader->high_watermark() != leader.end())
+    return fail("stuck: the watermark does not reach the end");
   for (const auto& [offset, entry] : acknowledged_) {
     if (offset >= deleted_end_ && leader.log[static_cast<std::size_t>(offset)] != entry)
       return fail("lost offset " + std::to_string(offset));

@@ -2,7 +2,8 @@
 // runs the cores of broker/replica/replication with vectors as logs and with a minimal controller.
 // The network loses, duplicates and reorders messages, and the disks lose unsynced data.
 //
-// Records are deleted from the front, too, down to an empty log, and a stale replica may be elected where that is allowed.
+// Records are deleted from the front, too, down to an empty log, and a stale replica may be elected
+// where that is allowed.
 //
 // The model checks two invariants after every step:
 // - Every later leader has each acknowledged record at the same offset, unless the record was
@@ -102,7 +103,7 @@ struct Replica {
   };
   std::vector<Waiting> waiting;
   std::int64_t checked_end = 0;  // The offset up to which the oracle has checked the log.
-  bool parted = false;           // an unclean election has gone another way, and it has not followed since
+  bool parted = false;  // an unclean election has gone another way, and it has not followed since
 
   std::int64_t end() const { return static_cast<std::int64_t>(log.size()); }
   std::int64_t watermark() const {
@@ -157,7 +158,9 @@ class Cluster {
   void crash(BrokerId id);
   void restart(BrokerId id);
   void heal();
-  LeaderLog log_of(const Replica& replica) const { return {replica.start, replica.durable_end, replica.end()}; }
+  LeaderLog log_of(const Replica& replica) const {
+    return {replica.start, replica.durable_end, replica.end()};
+  }
   void fail(std::string what);
 
   // These functions implement the oracle.
@@ -185,7 +188,8 @@ class Cluster {
   std::map<std::int64_t, Entry> acknowledged_;  // by offset
   std::int64_t deleted_end_ = 0;                // up to where records were deleted on request
   bool unclean_leader_begins_ = false;          // when the next leader begins
-  std::int32_t unclean_epoch_ = 0;              // of the last unclean election: what older leaders promise since is not kept
+  /// of the last unclean election: what older leaders promise since is not kept
+  std::int32_t unclean_epoch_ = 0;
   std::string failure_;
 };
 

@@ -32,7 +32,9 @@ std::string found(const Bug& known) {
 
 }  // namespace
 
-TEST_CASE("replication: nothing acknowledged is lost and no logs part, whatever the network and the processes do") {
+TEST_CASE(
+    "replication: nothing acknowledged is lost and no logs part, whatever the network and the "
+    "processes do") {
   for (std::uint64_t seed = 1; seed <= right_seeds; ++seed) {
     INFO("seed " << seed);
     const std::string failure = model::Cluster(seed, options_for(seed)).run();
@@ -40,7 +42,8 @@ TEST_CASE("replication: nothing acknowledged is lost and no logs part, whatever 
   }
 }
 
-TEST_CASE("replication: what is acknowledged after an unclean election is kept like anything else") {
+TEST_CASE(
+    "replication: what is acknowledged after an unclean election is kept like anything else") {
   for (std::uint64_t seed = 1; seed <= right_seeds; ++seed) {
     INFO("seed " << seed);
     model::Options options = options_for(seed);
@@ -51,8 +54,8 @@ TEST_CASE("replication: what is acknowledged after an unclean election is kept l
 }
 
 TEST_CASE("replication: the model finds the known bugs") {
-  for (const Bug* known : {&bugs::kip_101, &bugs::kip_279, &bugs::kafka_7415, &bugs::kafka_7786, &bugs::kafka_8400,
-                           &bugs::kafka_12751, &bugs::epoch_led_twice}) {
+  for (const Bug* known : {&bugs::kip_101, &bugs::kip_279, &bugs::kafka_7415, &bugs::kafka_7786,
+                           &bugs::kafka_8400, &bugs::kafka_12751, &bugs::epoch_led_twice}) {
     INFO(known->name);
     CHECK(found(*known) != "");
   }

@@ -5,7 +5,8 @@
 
 using namespace faultline::replication;
 
-TEST_CASE("epoch cache: the end of an epoch is the start of the next known one (KIP-101, KIP-279)") {
+TEST_CASE(
+    "epoch cache: the end of an epoch is the start of the next known one (KIP-101, KIP-279)") {
   EpochCache cache;
   CHECK(cache.end_offset_for(0, 100) == EpochEnd{-1, -1});
   CHECK(cache.assign(2, 10));
@@ -58,12 +59,14 @@ TEST_CASE("epoch cache: the epoch of the last batch is known, also if that has b
   CHECK_FALSE(cache.last_written(0, 0).has_value());
 }
 
-TEST_CASE("epoch cache: a note about an epoch without batches never claims a batch of a lower epoch") {
+TEST_CASE(
+    "epoch cache: a note about an epoch without batches never claims a batch of a lower epoch") {
   EpochCache read;
   read.assign(1, 0);
   read.assign(5, 7);
   EpochCache noted;
-  noted.assign(3, 2);   // led once, from 2 on; then followed a leader whose batches up to 7 are of epoch 1
+  // led once, from 2 on; then followed a leader whose batches up to 7 are of epoch 1
+  noted.assign(3, 2);
   noted.assign(4, 7);   // led without a batch
   noted.assign(6, 10);  // led last, without a batch
   read.merge_noted(noted, 10);

@@ -26,7 +26,8 @@ FetchResult diverging(std::int32_t epoch, std::int64_t end) {
 
 }  // namespace
 
-TEST_CASE("fetch: an older epoch is fenced, a newer one unknown, none is not asked about (KIP-320)") {
+TEST_CASE(
+    "fetch: an older epoch is fenced, a newer one unknown, none is not asked about (KIP-320)") {
   CHECK(check_epoch(-1, 4) == EpochCheck::current);
   CHECK(check_epoch(4, 4) == EpochCheck::current);
   CHECK(check_epoch(3, 4) == EpochCheck::fenced);
@@ -36,29 +37,38 @@ TEST_CASE("fetch: an older epoch is fenced, a newer one unknown, none is not ask
 TEST_CASE("fetch: range first, then divergence") {
   const EpochCache epochs = cache_of({{2, 10}, {4, 20}, {5, 30}});
   using Kind = FetchCheck::Kind;
-  CHECK(check_fetch(9, 7, epochs, 10, 40).kind == Kind::out_of_range);   // below the start, whatever its epoch
-  CHECK(check_fetch(35, 7, epochs, 10, 40).kind == Kind::out_of_range);  // an epoch without records in this log
+  // below the start, whatever its epoch
+  CHECK(check_fetch(9, 7, epochs, 10, 40).kind == Kind::out_of_range);
+  // an epoch without records in this log
+  CHECK(check_fetch(35, 7, epochs, 10, 40).kind == Kind::out_of_range);
   CHECK(check_fetch(41, -1, epochs, 10, 40).kind == Kind::out_of_range);
   CHECK(check_fetch(40, 5, epochs, 10, 40) == FetchCheck{});
   CHECK(check_fetch(25, 5, epochs, 10, 40) == FetchCheck{});
   CHECK(check_fetch(41, 5, epochs, 10, 40) == FetchCheck{Kind::diverging, {5, 40}});
-  CHECK(check_fetch(31, 4, epochs, 10, 40) == FetchCheck{Kind::diverging, {4, 30}});  // its epoch 4 goes on where ours ended
-  CHECK(check_fetch(20, 3, epochs, 10, 40) == FetchCheck{Kind::diverging, {2, 20}});  // its epoch 3 is not ours at all
+  // its epoch 4 goes on where ours ended
+  CHECK(check_fetch(31, 4, epochs, 10, 40) == FetchCheck{Kind::diverging, {4, 30}});
+  // its epoch 3 is not ours at all
+  CHECK(check_fetch(20, 3, epochs, 10, 40) == FetchCheck{Kind::diverging, {2, 20}});
   CHECK(check_fetch(31, 4, epochs, 10, 31) == FetchCheck{Kind::diverging, {4, 30}});
 }
 
-TEST_CASE("follower: it cuts where the epochs part, and asks again if it lacks the leader's epoch (KIP-101, KIP-279)") {
+TEST_CASE(
+    "follower: it cuts where the epochs part, and asks again if it lacks the leader's epoch "
+    "(KIP-101, KIP-279)") {
   const EpochCache epochs = cache_of({{1, 0}, {3, 10}, {6, 20}});
   const FollowerLog log{0, 30, epochs};
   CHECK(truncation_point({6, 25}, log) == 25);  // the leader's epoch 6 ends earlier
   CHECK(truncation_point({6, 99}, log) == 30);  // ours does
   CHECK(truncation_point({3, 15}, log) == 15);
   CHECK(truncation_point({3, 25}, log) == 20);
-  CHECK(truncation_point({5, 28}, log) == 20);  // no epoch 5 here: back to the end of 3, and ask again
+  // no epoch 5 here: back to the end of 3, and ask again
+  CHECK(truncation_point({5, 28}, log) == 20);
   CHECK(truncation_point({2, 4}, log) == 10);
 }
 
-TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but has nothing of it to show") {
+TEST_CASE(
+    "follower: a log that was cut to nothing names its leader's epoch, but has nothing of it to "
+    "show") {
   EpochCache epochs;
   const FollowerLog empty{30, 30, epochs};
   CHECK(notes_epoch_after_cut(empty));
@@ -79,7 +89,9 @@ TEST_CASE("follower: a log that was cut to nothing names its leader's epoch, but
   CHECK(epoch_held({30, 31, epochs}, 12) == 8);
 }
 
-TEST_CASE("follower: a response counts only for the epoch and the offset that were asked with (KAFKA-7786)") {
+TEST_CASE(
+    "follower: a response counts only for the epoch and the offset that were asked with "
+    "(KAFKA-7786)") {
   const EpochCache epochs = cache_of({{1, 0}});
   const FollowerLog log{0, 5, epochs};
   Follower follower(3, 4);
@@ -98,23 +110,27 @@ TEST_CASE("follower: a response counts only for the epoch and the offset that we
   CHECK(follower.awaits_metadata());
 }
 
-TEST_CASE("follower: one of which everything was deleted is compared with its leader all the same") {
+TEST_CASE(
+    "follower: one of which everything was deleted is compared with its leader all the same") {
   const EpochCache epochs = cache_of({{5, 100}});
   const FollowerLog emptied{100, 100, epochs};
   Follower follower(9, 100);
   const FetchPosition asked = follower.position(emptied);
   CHECK(asked == FetchPosition{9, 100, 5});
   // The leader was elected uncleanly with a log that ended at 95, and has gone on to 105.
-  const FetchCheck found = check_fetch(asked.fetch_offset, asked.last_fetched_epoch, cache_of({{5, 0}, {9, 95}}), 0, 105);
+  const FetchCheck found = check_fetch(asked.fetch_offset, asked.last_fetched_epoch,
+                                       cache_of({{5, 0}, {9, 95}}), 0, 105);
   REQUIRE(found.kind == FetchCheck::Kind::diverging);
-  const FollowerStep step = follower.check(asked, diverging(found.diverging.epoch, found.diverging.end_offset), emptied);
+  const FollowerStep step =
+      follower.check(asked, diverging(found.diverging.epoch, found.diverging.end_offset), emptied);
   CHECK(std::get<StartOver>(step).offset == 95);
   // There never was anything in this one, which has led without a record.
   const EpochCache entered = cache_of({{3, 0}});
   CHECK(follower.position({0, 0, entered}).last_fetched_epoch == -1);
 }
 
-TEST_CASE("follower: its watermark is at most its log end, falls with a cut and with nothing else") {
+TEST_CASE(
+    "follower: its watermark is at most its log end, falls with a cut and with nothing else") {
   Follower follower(3, 4);
   follower.appended(6, 9);
   CHECK(follower.high_watermark() == 6);
@@ -140,36 +156,48 @@ TEST_CASE("follower: out of range, it starts over only if the leader has deleted
   CHECK(std::get<TruncateLog>(follower.check(asked, diverging(1, 3), log)).offset == 3);
 }
 
-TEST_CASE("follower: where the leader starts inside a batch, one that parted from it before that starts over") {
+TEST_CASE(
+    "follower: where the leader starts inside a batch, one that parted from it before that starts "
+    "over") {
   const EpochCache epochs = cache_of({{0, 0}});
   const FollowerLog longer{0, 54, epochs};
   Follower follower(3, 44);
   // Epoch 3 began at 48, but the leader has deleted up to 50, and says that epoch 0 ends there.
   FetchResult parted = diverging(0, 50);
   parted.log_start = 50;
-  CHECK(std::get<StartOver>(follower.check(follower.position(longer), parted, longer)).offset == 50);
+  CHECK(std::get<StartOver>(follower.check(follower.position(longer), parted, longer)).offset ==
+        50);
   // Nothing was deleted that the follower has: it is cut.
   const FollowerLog trimmed{50, 54, epochs};
-  CHECK(std::get<TruncateLog>(follower.check(follower.position(trimmed), parted, trimmed)).offset == 50);
+  CHECK(std::get<TruncateLog>(follower.check(follower.position(trimmed), parted, trimmed)).offset ==
+        50);
 
   const FollowerLog shorter{0, 50, epochs};
   FetchResult inside;
   inside.kind = FetchResult::Kind::records;
   inside.log_start = 50;
   inside.first_offset = 48;
-  CHECK(std::get<StartOver>(follower.check(follower.position(shorter), inside, shorter)).offset == 50);
+  CHECK(std::get<StartOver>(follower.check(follower.position(shorter), inside, shorter)).offset ==
+        50);
   inside.first_offset = 50;
-  CHECK(std::holds_alternative<AppendRecords>(follower.check(follower.position(shorter), inside, shorter)));
+  CHECK(std::holds_alternative<AppendRecords>(
+      follower.check(follower.position(shorter), inside, shorter)));
   const FollowerLog empty{50, 50, epochs};
   inside.first_offset = 48;
-  CHECK(std::holds_alternative<AppendRecords>(follower.check(follower.position(empty), inside, empty)));
+  CHECK(std::holds_alternative<AppendRecords>(
+      follower.check(follower.position(empty), inside, empty)));
 }
 
-TEST_CASE("read replica: a consumer stays with a leader in its rack, else reads from the most complete replica there (KIP-392)") {
-  const std::vector<ReplicaView> replicas{
-      {1, "a", 0, 100, Time(9s)}, {2, "b", 0, 90, Time(8s)}, {3, "b", 50, 95, Time(5s)}, {4, "b", 0, 90, Time(9s)}};
+TEST_CASE(
+    "read replica: a consumer stays with a leader in its rack, else reads from the most complete "
+    "replica there (KIP-392)") {
+  const std::vector<ReplicaView> replicas{{1, "a", 0, 100, Time(9s)},
+                                          {2, "b", 0, 90, Time(8s)},
+                                          {3, "b", 50, 95, Time(5s)},
+                                          {4, "b", 0, 90, Time(9s)}};
   CHECK(preferred_read_replica("b", 60, replicas) == 3);
-  CHECK(preferred_read_replica("b", 40, replicas) == 4);  // 3 has deleted it; 4 was caught up later than 2
+  // 3 has deleted it; 4 was caught up later than 2
+  CHECK(preferred_read_replica("b", 40, replicas) == 4);
   CHECK_FALSE(preferred_read_replica("b", 99, replicas).has_value());
   CHECK_FALSE(preferred_read_replica("a", 40, replicas).has_value());
   CHECK_FALSE(preferred_read_replica("c", 40, replicas).has_value());

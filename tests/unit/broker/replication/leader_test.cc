@@ -14,7 +14,8 @@ constexpr Duration lag = 30s;
 struct Fixture {
   explicit Fixture(std::int32_t min_insync = 2, BrokerIds isr = {1, 2, 3})
       : min_insync_replicas(min_insync),
-        leader(config(min_insync), {1, 7, 20, {1, 2, 3}, std::move(isr)}, brokers, 5, 3, {0, 5, 5}, now) {}
+        leader(config(min_insync), {1, 7, 20, {1, 2, 3}, std::move(isr)}, brokers, 5, 3, {0, 5, 5},
+               now) {}
 
   static LeaderConfig config(std::int32_t min_insync) {
     LeaderConfig config;
@@ -24,15 +25,20 @@ struct Fixture {
     return config;
   }
   LeaderEffects fetch(BrokerId from, std::int64_t offset) {
-    LeaderEffects effects = leader.fetched({from, 10 + from, offset, 0}, ReadOutcome::done, log, now);
+    LeaderEffects effects =
+        leader.fetched({from, 10 + from, offset, 0}, ReadOutcome::done, log, now);
     leader.check_invariants();
     return effects;
   }
-  LeaderEffects respond(IsrResponse::Kind kind, std::int32_t partition_epoch = 0, BrokerIds isr = {},
-                       std::int32_t decided_by = 0) {
-    return leader.on_response({leader.isr().in_flight().value_or(0), kind, 7, partition_epoch, std::move(isr), decided_by}, now);
+  LeaderEffects respond(IsrResponse::Kind kind, std::int32_t partition_epoch = 0,
+                        BrokerIds isr = {}, std::int32_t decided_by = 0) {
+    return leader.on_response({leader.isr().in_flight().value_or(0), kind, 7, partition_epoch,
+                               std::move(isr), decided_by},
+                              now);
   }
-  LeaderEffects learn(const PartitionState& state) { return leader.learned(state, min_insync_replicas, now); }
+  LeaderEffects learn(const PartitionState& state) {
+    return leader.learned(state, min_insync_replicas, now);
+  }
 
   std::int32_t min_insync_replicas;  // as the leader's metadata have it
   Time now = Time(100s);
@@ -51,7 +57,9 @@ BrokerIds members(const std::optional<IsrProposal>& proposal) {
 
 }  // namespace
 
-TEST_CASE("watermark: it is the least of the leader's durable end and the fetch offsets of the ISR, and never falls") {
+TEST_CASE(
+    "watermark: it is the least of the leader's durable end and the fetch offsets of the ISR, and "
+    "never falls") {
   Fixture f;
   f.log = {0, 8, 10};
   CHECK_FALSE(f.fetch(2, 9).watermark_moved);  // 3 has not fetched yet
@@ -79,7 +87,8 @@ TEST_CASE("watermark: a topic that asks for more in-sync replicas than it has ge
   CHECK(effective_min_isr(2, 3) == 2);
 }
 
-TEST_CASE("watermark: a follower that is caught up and may join holds it back, a fenced one does not") {
+TEST_CASE(
+    "watermark: a follower that is caught up and may join holds it back, a fenced one does not") {
   Fixture f(1, {1, 2});
   f.log = {0, 5, 5};
   f.fetch(3, 5);
@@ -92,7 +101,9 @@ TEST_CASE("watermark: a follower that is caught up and may join holds it back, a
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("watermark: a replica that is caught up holds it back also while the joining of another is still being decided") {
+TEST_CASE(
+    "watermark: a replica that is caught up holds it back also while the joining of another is "
+    "still being decided") {
   Fixture f(1, {1});
   CHECK(members(f.fetch(2, 5).propose) == BrokerIds{1, 2});
   CHECK_FALSE(f.fetch(3, 5).propose.has_value());  // one proposal at a time
@@ -105,7 +116,9 @@ TEST_CASE("watermark: a replica that is caught up holds it back also while the j
   CHECK(f.leader.high_watermark() == 8);
 }
 
-TEST_CASE("low watermark: it is the least log start of the leader, of the ISR and of every broker that is alive") {
+TEST_CASE(
+    "low watermark: it is the least log start of the leader, of the ISR and of every broker that "
+    "is alive") {
   Fixture f(1, {1, 2});
   f.log = {4, 9, 9};
   const auto fetch_from = [&](BrokerId from, std::int64_t offset, std::int64_t start) {
@@ -125,7 +138,8 @@ TEST_CASE("low watermark: it is the least log start of the leader, of the ISR an
 }
 
 TEST_CASE(
-    "low watermark: with an ISR below the minimum it is that of every replica, for one that has left may be eligible still") {
+    "low watermark: with an ISR below the minimum it is that of every replica, for one that has "
+    "left may be eligible still") {
   Fixture f(2, {1, 2});
   f.log = {4, 9, 9};
   f.leader.fetched({2, 12, 9, 3}, ReadOutcome::done, f.log, f.now);
@@ -141,7 +155,8 @@ TEST_CASE("isr: a follower that still has what was deleted on request does not j
   Fixture f(1, {1, 2});
   f.log = {4, 5, 5};
   CHECK_FALSE(f.leader.fetched({3, 13, 5, 3}, ReadOutcome::done, f.log, f.now).propose.has_value());
-  CHECK(members(f.leader.fetched({3, 13, 5, 4}, ReadOutcome::done, f.log, f.now).propose) == BrokerIds{1, 2, 3});
+  CHECK(members(f.leader.fetched({3, 13, 5, 4}, ReadOutcome::done, f.log, f.now).propose) ==
+        BrokerIds{1, 2, 3});
 }
 
 TEST_CASE("watermark: a proposed addition counts at once, a proposed removal still") {
@@ -162,7 +177,9 @@ TEST_CASE("watermark: a proposed addition counts at once, a proposed removal sti
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("rest: only a follower in sync that has repeated its position at the committed end is at rest") {
+TEST_CASE(
+    "rest: only a follower in sync that has repeated its position at the committed end is at "
+    "rest") {
   Fixture f(2, {1, 2});
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 0}));  // it has not fetched yet
   f.fetch(2, 5);
@@ -173,14 +190,17 @@ TEST_CASE("rest: only a follower in sync that has repeated its position at the c
   CHECK_FALSE(f.leader.is_at_rest({3, 13, 5, 0}));  // its fetches make the leader propose it again
   f.log = {0, 9, 9};
   f.fetch(2, 9);
-  CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));  // its fetches make the leader notice that 3 lags
+  // its fetches make the leader notice that 3 lags
+  CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
   f.fetch(3, 9);
   CHECK(f.leader.is_at_rest({2, 12, 9, 0}));
   f.fetch(2, 5);  // a delayed one
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
 }
 
-TEST_CASE("rest: a follower lags from the last request of its session on, as if each request had named the partition") {
+TEST_CASE(
+    "rest: a follower lags from the last request of its session on, as if each request had named "
+    "the partition") {
   Fixture f;
   f.fetch(2, 5);
   f.fetch(3, 5);
@@ -193,7 +213,9 @@ TEST_CASE("rest: a follower lags from the last request of its session on, as if 
   CHECK(members(f.leader.tick(f.now + 11s).propose) == BrokerIds{1, 2});
 }
 
-TEST_CASE("ISR: a follower is caught up if it asks for the end as it is, or as it was at its previous fetch") {
+TEST_CASE(
+    "ISR: a follower is caught up if it asks for the end as it is, or as it was at its previous "
+    "fetch") {
   Fixture f;
   f.log = {0, 10, 10};
   f.fetch(2, 8);
@@ -220,7 +242,9 @@ TEST_CASE("ISR: a follower that lags leaves at the deadline, not before") {
   CHECK(members(f.leader.tick(due).propose) == BrokerIds{1, 2});
 }
 
-TEST_CASE("ISR: to join takes the watermark and the epoch's start, and an incarnation that is known, unfenced and not stopping") {
+TEST_CASE(
+    "ISR: to join takes the watermark and the epoch's start, and an incarnation that is known, "
+    "unfenced and not stopping") {
   Fixture f(1, {1});
   CHECK_FALSE(f.fetch(3, 4).propose.has_value());  // the epoch starts at 5
   f.brokers[3].shutting_down = true;
@@ -232,11 +256,14 @@ TEST_CASE("ISR: to join takes the watermark and the epoch's start, and an incarn
   CHECK(f.fetch(3, 5).propose.has_value());
 }
 
-TEST_CASE("ISR: one that was in sync at the election and was put out comes back no sooner than at the epoch's start") {
+TEST_CASE(
+    "ISR: one that was in sync at the election and was put out comes back no sooner than at the "
+    "epoch's start") {
   Fixture f;
   f.learn({1, 7, 21, {1, 2, 3}, {1, 2}});
   REQUIRE(f.leader.high_watermark() == 3);
-  CHECK_FALSE(f.fetch(3, 4).propose.has_value());  // above the watermark that this leader knows of; the true one may be 5
+  // above the watermark that this leader knows of; the true one may be 5
+  CHECK_FALSE(f.fetch(3, 4).propose.has_value());
   CHECK(members(f.fetch(3, 5).propose) == BrokerIds{1, 2, 3});
 }
 
@@ -250,7 +277,9 @@ TEST_CASE("ISR: what an earlier incarnation fetched does not count for the one t
   CHECK_FALSE(f.leader.knows({4, 14, 5, 0}));
 }
 
-TEST_CASE("ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused otherwise counts until newer metadata come") {
+TEST_CASE(
+    "ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused otherwise counts until "
+    "newer metadata come") {
   Fixture f(1, {1, 2});
   f.fetch(3, 5);
   SECTION("ineligible") {
@@ -265,13 +294,16 @@ TEST_CASE("ISR: only INELIGIBLE_REPLICA takes a proposal back; what is refused o
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});  // proposed again
     CHECK(f.leader.isr().in_flight().has_value());
   }
-  SECTION("an acceptance of an earlier partition epoch, or in another leader epoch, changes nothing") {
+  SECTION(
+      "an acceptance of an earlier partition epoch, or in another leader epoch, changes nothing") {
     f.respond(IsrResponse::Kind::accepted, 19, {1});
     CHECK(f.leader.isr().committed().isr == BrokerIds{1, 2});
     CHECK(f.leader.isr().committed().partition_epoch == 20);
     CHECK(f.leader.isr().maximal() == BrokerIds{1, 2, 3});
   }
-  SECTION("lost, sent again, ineligible: a copy may still be accepted, so that a further change is asked for") {
+  SECTION(
+      "lost, sent again, ineligible: a copy may still be accepted, so that a further change is "
+      "asked for") {
     const LeaderEffects again = f.respond(IsrResponse::Kind::retriable);
     CHECK(members(again.propose) == BrokerIds{1, 2, 3});
     f.brokers[3].fenced = true;
@@ -320,7 +352,9 @@ TEST_CASE("acks=all: waiting, done, too few replicas by then, or another epoch")
   CHECK(f.leader.completion_of(epoch, 6) == Completion::not_enough_replicas_after_append);
 }
 
-TEST_CASE("acks=all: the minimum that the controller has decided by holds until the metadata have come as far") {
+TEST_CASE(
+    "acks=all: the minimum that the controller has decided by holds until the metadata have come "
+    "as far") {
   Fixture f(1);
   f.log = {0, 6, 6};
   f.leader.log_moved(f.log, f.now);
@@ -342,7 +376,9 @@ TEST_CASE("acks=all: the minimum that the controller has decided by holds until 
   CHECK(f.leader.high_watermark() == 8);
 }
 
-TEST_CASE("acks=all: a response that comes after the metadata of its decision says nothing new of the minimum") {
+TEST_CASE(
+    "acks=all: a response that comes after the metadata of its decision says nothing new of the "
+    "minimum") {
   Fixture f(2);
   f.now += lag + 1s;
   REQUIRE(members(f.fetch(2, 5).propose) == BrokerIds{1, 2});
@@ -354,7 +390,9 @@ TEST_CASE("acks=all: a response that comes after the metadata of its decision sa
   CHECK(f.leader.enough_replicas());
 }
 
-TEST_CASE("ListOffsets: the latest offset is not known before the watermark has reached the epoch's start (KIP-207)") {
+TEST_CASE(
+    "ListOffsets: the latest offset is not known before the watermark has reached the epoch's "
+    "start (KIP-207)") {
   Fixture f;
   CHECK_FALSE(f.leader.latest_offset_known());
   f.fetch(2, 5);
@@ -362,7 +400,9 @@ TEST_CASE("ListOffsets: the latest offset is not known before the watermark has 
   CHECK(f.leader.latest_offset_known());
 }
 
-TEST_CASE("isr: a follower that cannot write leaves as soon as it lacks a record, and joins again when it has caught up") {
+TEST_CASE(
+    "isr: a follower that cannot write leaves as soon as it lacks a record, and joins again when "
+    "it has caught up") {
   Fixture f;
   f.fetch(2, 5);
   f.fetch(3, 5);

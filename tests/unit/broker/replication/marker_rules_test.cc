@@ -24,7 +24,9 @@ TEST_CASE("markers: stale ones are refused, and a copy does not end the next tra
   CHECK(checked(5, false, {4, 40}) == MarkerVerdict::append);  // it fences the coordinator before
 }
 
-TEST_CASE("markers: an operator can end an open transaction, but neither fence a producer nor make one up") {
+TEST_CASE(
+    "markers: an operator can end an open transaction, but neither fence a producer nor make one "
+    "up") {
   Marker marker{.producer_id = 1, .epoch = 5, .by_operator = true};
   CHECK(check_marker(marker, nullptr) == MarkerVerdict::needless);
   ProducerEntry entry;
@@ -38,8 +40,14 @@ TEST_CASE("markers: an operator can end an open transaction, but neither fence a
 
 TEST_CASE("markers: until its marker a producer writes only transactional batches") {
   ProducerStates states;
-  states.appended({.producer_id = 1, .epoch = 0, .first_sequence = 0, .last_sequence = 0, .transactional = true}, {});
-  const ProducerVerdict verdict = states.check({.producer_id = 1, .epoch = 0, .first_sequence = 1, .last_sequence = 1});
+  states.appended({.producer_id = 1,
+                   .epoch = 0,
+                   .first_sequence = 0,
+                   .last_sequence = 0,
+                   .transactional = true},
+                  {});
+  const ProducerVerdict verdict =
+      states.check({.producer_id = 1, .epoch = 0, .first_sequence = 1, .last_sequence = 1});
   CHECK(std::get<ProducerError>(verdict) == ProducerError::transaction_open);
 }
 

@@ -32,7 +32,8 @@ void Cluster::elect_if_needed() {
   PartitionState& partition = truth_.partition;
   if (partition.leader != no_broker) return;
   const auto electable = [&](const BrokerIds& from) {
-    const auto found = std::find_if(from.begin(), from.end(), [&](BrokerId id) { return !truth_.brokers[id].fenced; });
+    const auto found = std::find_if(from.begin(), from.end(),
+                                    [&](BrokerId id) { return !truth_.brokers[id].fenced; });
     return found == from.end() ? no_broker : *found;
   };
   BrokerId chosen = electable(partition.isr);
@@ -84,7 +85,8 @@ IsrResponse Cluster::alter(const Alter& request) {
   response.number = proposal.number;
   response.kind = IsrResponse::Kind::refused;
   const bool stale = request.broker_epoch != truth_.brokers[request.from].epoch;
-  if (stale || proposal.leader_epoch != partition.leader_epoch || partition.leader != request.from) return response;
+  if (stale || proposal.leader_epoch != partition.leader_epoch || partition.leader != request.from)
+    return response;
   if (proposal.partition_epoch != partition.partition_epoch) return response;
   for (const IsrMember& member : proposal.isr) {
     const BrokerStatus& broker = truth_.brokers[member.broker];

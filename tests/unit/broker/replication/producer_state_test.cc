@@ -19,7 +19,8 @@ struct Log {
   ProducerStates states;
   std::int64_t end = 0;
 
-  static ProducerBatch batch(ProducerId id, std::int16_t epoch, std::int32_t first, std::int32_t count = 1) {
+  static ProducerBatch batch(ProducerId id, std::int16_t epoch, std::int32_t first,
+                             std::int32_t count = 1) {
     ProducerBatch made;
     made.producer_id = id;
     made.epoch = epoch;
@@ -41,7 +42,9 @@ struct Log {
   }
 };
 
-bool accepted(const ProducerVerdict& verdict) { return std::holds_alternative<AcceptBatch>(verdict); }
+bool accepted(const ProducerVerdict& verdict) {
+  return std::holds_alternative<AcceptBatch>(verdict);
+}
 std::optional<ProducerError> refused(const ProducerVerdict& verdict) {
   const auto* rejection = std::get_if<ProducerError>(&verdict);
   return rejection == nullptr ? std::nullopt : std::optional(*rejection);
@@ -65,12 +68,14 @@ TEST_CASE("producer: a sequence goes on without a gap, and wraps after the great
 
   log.append(Log::batch(3, 0, sequence_max - 1, 4), 4);  // sequence_max - 1, sequence_max, 0, 1
   CHECK(accepted(log.states.check(Log::batch(3, 0, 2))));
-  CHECK(std::holds_alternative<DuplicateBatch>(log.states.check(Log::batch(3, 0, sequence_max - 1, 4))));
+  CHECK(std::holds_alternative<DuplicateBatch>(
+      log.states.check(Log::batch(3, 0, sequence_max - 1, 4))));
   log.append(Log::batch(4, 0, sequence_max));
   CHECK(accepted(log.states.check(Log::batch(4, 0, 0))));
 }
 
-TEST_CASE("producer: the last five batches are recognised, and acknowledged with their own offsets") {
+TEST_CASE(
+    "producer: the last five batches are recognised, and acknowledged with their own offsets") {
   Log log;
   for (std::int32_t i = 0; i < 7; ++i) log.append(Log::batch(1, 2, 10 * i, 10), 10);
   for (std::int32_t i = 2; i < 7; ++i) {
@@ -80,7 +85,8 @@ TEST_CASE("producer: the last five batches are recognised, and acknowledged with
     CHECK(std::get<DuplicateBatch>(verdict).original.last_offset == 10 * i + 9);
   }
   CHECK(refused(log.states.check(Log::batch(1, 2, 10, 10))) == out_of_order);
-  CHECK(refused(log.states.check(Log::batch(1, 2, 60, 5))) == out_of_order);  // the same start, another length
+  // the same start, another length
+  CHECK(refused(log.states.check(Log::batch(1, 2, 60, 5))) == out_of_order);
   const ArmedBugs armed({&bugs::redpanda_3039});
   CHECK(refused(log.states.check(Log::batch(1, 2, 60, 10))) == out_of_order);
 }
@@ -96,7 +102,9 @@ TEST_CASE("producer: an older epoch is fenced, a newer one starts at zero") {
   CHECK(refused(log.states.check(Log::batch(1, 5, 0))) == fenced);
 }
 
-TEST_CASE("producer: what follows only a marker of its epoch starts at zero; a marker of the same epoch changes no sequence") {
+TEST_CASE(
+    "producer: what follows only a marker of its epoch starts at zero; a marker of the same epoch "
+    "changes no sequence") {
   Log log;
   log.append(Log::batch(1, 5, 0));
   log.append(Log::marker(1, 5));
@@ -125,7 +133,9 @@ TEST_CASE("producer: idle ones expire, but not with an open transaction") {
   CHECK(log.states.entries().empty());
 }
 
-TEST_CASE("producer: whatever is appended, taken back or cut off, the state is the one that the log says") {
+TEST_CASE(
+    "producer: whatever is appended, taken back or cut off, the state is the one that the log "
+    "says") {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("producers");
@@ -144,7 +154,8 @@ TEST_CASE("producer: whatever is appended, taken back or cut off, the state is t
       if (dice < 7) {
         const auto id = static_cast<ProducerId>(random.below(3));
         const auto epoch = static_cast<std::int16_t>(random.below(2));
-        ProducerBatch batch = random.chance({1, 8}) ? Log::marker(id, epoch) : Log::batch(id, epoch, step);
+        ProducerBatch batch =
+            random.chance({1, 8}) ? Log::marker(id, epoch) : Log::batch(id, epoch, step);
         batch.base_offset = log.end;
         batch.last_offset = log.end + random.between(0, 3);
         log.end = batch.last_offset + 1;
@@ -157,7 +168,8 @@ TEST_CASE("producer: whatever is appended, taken back or cut off, the state is t
       } else {
         const bool cut = random.chance({1, 3});  // below what was settled, as a follower does
         const std::int64_t end = random.between(cut ? 0 : settled, log.end);
-        std::erase_if(batches, [&](const ProducerBatch& batch) { return batch.last_offset >= end; });
+        std::erase_if(batches,
+                      [&](const ProducerBatch& batch) { return batch.last_offset >= end; });
         const std::vector<ProducerId> lost = log.states.take_back(end);
         if (end >= settled) REQUIRE(lost.empty());
         const ProducerEntries right = from_the_log(end);

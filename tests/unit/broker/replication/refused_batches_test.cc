@@ -27,7 +27,9 @@ TEST_CASE("refused batches: only later batches of the same partition, producer a
   CHECK_FALSE(table.defers({{"orders", 0}, 7, 2}, 7, start));
 }
 
-TEST_CASE("refused batches: batches wait until the last refused one is stored, also where the numbers wrap") {
+TEST_CASE(
+    "refused batches: batches wait until the last refused one is stored, also where the numbers "
+    "wrap") {
   const std::int32_t first = GENERATE(0, INT32_MAX - 1, INT32_MAX);
   const auto nth = [&](std::uint64_t count) { return sequence_after(first, count); };
   RefusedBatches table;
@@ -40,7 +42,9 @@ TEST_CASE("refused batches: batches wait until the last refused one is stored, a
   CHECK(table.empty());
 }
 
-TEST_CASE("refused batches: a batch that keeps coming without its predecessor stops waiting, and no other does") {
+TEST_CASE(
+    "refused batches: a batch that keeps coming without its predecessor stops waiting, and no "
+    "other does") {
   RefusedBatches table;
   table.refused(stream, {0, 0});
   const Time late = start + 1h;
@@ -48,7 +52,9 @@ TEST_CASE("refused batches: a batch that keeps coming without its predecessor st
   CHECK(table.defers(stream, 1, late + give_up_time / 2));
   CHECK(table.defers(stream, 2, late + give_up_time));
 
-  SECTION("the refused batch was given up") { CHECK_FALSE(table.defers(stream, 1, late + give_up_time)); }
+  SECTION("the refused batch was given up") {
+    CHECK_FALSE(table.defers(stream, 1, late + give_up_time));
+  }
   SECTION("the refused batch was refused again") {
     table.refused(stream, {0, 0});
     CHECK(table.defers(stream, 1, late + give_up_time));
@@ -59,7 +65,9 @@ TEST_CASE("refused batches: a batch that keeps coming without its predecessor st
   }
 }
 
-TEST_CASE("refused batches: a refusal that is only presumed defers a batch briefly, unless it turns out to be real") {
+TEST_CASE(
+    "refused batches: a refusal that is only presumed defers a batch briefly, unless it turns out "
+    "to be real") {
   const bool is_real = GENERATE(false, true);
   RefusedBatches table;
   table.presume_refused(stream, 0);
@@ -73,7 +81,9 @@ TEST_CASE("refused batches: a refusal that is only presumed defers a batch brief
   CHECK(table.defers(stream, 9, start + RefusedBatches::presumed_for) == is_real);
 }
 
-TEST_CASE("refused batches: under any refusals and delays, a client that retries from its oldest batch meets no gap") {
+TEST_CASE(
+    "refused batches: under any refusals and delays, a client that retries from its oldest batch "
+    "meets no gap") {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     RandomStream random(seed);
     RefusedBatches table;
@@ -96,7 +106,9 @@ TEST_CASE("refused batches: under any refusals and delays, a client that retries
 
 TEST_CASE("refused batches: a full table forgets the stream whose last refusal is the oldest") {
   RefusedBatches table;
-  const auto of = [](std::size_t id) { return ProducerStream{{"orders", 0}, static_cast<ProducerId>(id), 0}; };
+  const auto of = [](std::size_t id) {
+    return ProducerStream{{"orders", 0}, static_cast<ProducerId>(id), 0};
+  };
   for (std::size_t id = 0; id < RefusedBatches::streams_max; ++id) table.refused(of(id), {0, 0});
   table.refused(of(0), {0, 0});
   table.refused(of(RefusedBatches::streams_max), {0, 0});

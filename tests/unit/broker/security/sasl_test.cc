@@ -11,24 +11,33 @@ namespace {
 
 constexpr Mechanism sha_256 = Mechanism::scram_sha_256;
 
-ScramServer server_for(Mechanism mechanism, const std::string& known, const std::string& salt, const std::string& nonce) {
-  const ScramCredential credential = credential_of(mechanism, salt_password(mechanism, "pencil", salt, 4096), salt, 4096);
-  const auto find = [=](std::string_view user) { return user == known ? std::optional(credential) : std::nullopt; };
+ScramServer server_for(Mechanism mechanism, const std::string& known, const std::string& salt,
+                       const std::string& nonce) {
+  const ScramCredential credential =
+      credential_of(mechanism, salt_password(mechanism, "pencil", salt, 4096), salt, 4096);
+  const auto find = [=](std::string_view user) {
+    return user == known ? std::optional(credential) : std::nullopt;
+  };
   return ScramServer(mechanism, find, nonce, "secret");
 }
 
 ScramClient::SaltPassword password(Mechanism mechanism, const std::string& text) {
-  return [=](std::string_view salt, std::int32_t iterations) { return salt_password(mechanism, text, salt, iterations); };
+  return [=](std::string_view salt, std::int32_t iterations) {
+    return salt_password(mechanism, text, salt, iterations);
+  };
 }
 
 }  // namespace
 
 TEST_CASE("scram: both sides make the messages of RFC 7677, section 3") {
-  ScramServer server = server_for(sha_256, "user", *from_base64("W22ZaJ0SNY7soEsUEjb6gQ=="), "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0");
+  ScramServer server = server_for(sha_256, "user", *from_base64("W22ZaJ0SNY7soEsUEjb6gQ=="),
+                                  "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0");
   ScramClient client(sha_256, "user", "rOprNGfwEbeRWgbNEkqO");
   const std::string challenge = server(client.first_message())->response;
   const std::string proof = *client.final_message(challenge, password(sha_256, "pencil"));
-  CHECK(proof == "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
+  CHECK(proof ==
+        "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+"
+        "Ute9ytag9zjfMHgsqmmiz7AndVQ=");
   const Step last = server(proof).value();
   CHECK(last.response == "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
   CHECK(last.identity->user == "user");
@@ -41,7 +50,8 @@ TEST_CASE("scram: no login survives a changed byte in either message of the clie
   const ScramServer fresh = server_for(mechanism, "a,=b", "salt", "server");
   ScramClient client(mechanism, "a,=b", "client");
   const std::string first = client.first_message();
-  const std::string proof = *client.final_message(ScramServer(fresh)(first)->response, password(mechanism, "pencil"));
+  const std::string proof =
+      *client.final_message(ScramServer(fresh)(first)->response, password(mechanism, "pencil"));
   const auto logs_in = [](ScramServer server, const std::string& one, const std::string& two) {
     return server(one).has_value() && server(two).has_value();
   };
@@ -56,20 +66,27 @@ TEST_CASE("scram: no login survives a changed byte in either message of the clie
   }
 }
 
-TEST_CASE("scram: a client does not hash its password cheaply, or for ever, because a peer says so") {
+TEST_CASE(
+    "scram: a client does not hash its password cheaply, or for ever, because a peer says so") {
   ScramClient client(sha_256, "user", "client");
-  for (const char* challenge : {"r=clientx,s=c2FsdA==,i=1", "r=clientx,s=c2FsdA==,i=2000000000", "r=other,s=c2FsdA==,i=4096"})
+  for (const char* challenge : {"r=clientx,s=c2FsdA==,i=1", "r=clientx,s=c2FsdA==,i=2000000000",
+                                "r=other,s=c2FsdA==,i=4096"})
     CHECK(client.final_message(challenge, password(sha_256, "pencil")).has_error());
 }
 
-TEST_CASE("oauthbearer: the signature of RFC 7515, appendix A.3, verifies, and only for its text and its algorithm") {
-  const KeySet keys = KeySet::parse(R"({"keys": [{"kty": "oct", "k": "AAAA"}, {"kty": "EC", "crv": "P-256",
+TEST_CASE(
+    "oauthbearer: the signature of RFC 7515, appendix A.3, verifies, and only for its text and its "
+    "algorithm") {
+  const KeySet keys =
+      KeySet::parse(R"({"keys": [{"kty": "oct", "k": "AAAA"}, {"kty": "EC", "crv": "P-256",
     "x": "f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU", "y": "x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0"}]})")
-                          .value();
+          .value();
   const std::string text =
-      "eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ";
-  const std::string signature =
-      *from_base64url("DtEhU3ljbEg8L38VWAfUAqOyKAM6-Xx-F4GawxaepmXFCgfTjDxw5djxLa8ISlSApmWQxfKTUJqPP3-Kg6NU1Q");
+      "eyJhbGciOiJFUzI1NiJ9."
+      "eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVl"
+      "fQ";
+  const std::string signature = *from_base64url(
+      "DtEhU3ljbEg8L38VWAfUAqOyKAM6-Xx-F4GawxaepmXFCgfTjDxw5djxLa8ISlSApmWQxfKTUJqPP3-Kg6NU1Q");
   CHECK(keys.verify("ES256", "", text, signature).has_value());
   CHECK(keys.verify("ES256", "", text + "x", signature).has_error());
   CHECK(keys.verify("ES256", "other", text, signature).error() == Errc::not_found);
@@ -80,7 +97,8 @@ TEST_CASE("oauthbearer: the signature of RFC 7515, appendix A.3, verifies, and o
 TEST_CASE("jaas: options may be quoted or not, and an error quotes no password") {
   CHECK(parse_jaas("a.B required\n user_a=\"x \\\"y\\\";\" b = c d='e' ;").value() ==
         JaasOptions{{"user_a", "x \"y\";"}, {"b", "c"}, {"d", "e"}});
-  for (const char* wrong : {"", "a.B;", "a.B required p=\"hidden\"", "a.B required p=\"hidden;", "a.B required hidden;"})
+  for (const char* wrong : {"", "a.B;", "a.B required p=\"hidden\"", "a.B required p=\"hidden;",
+                            "a.B required hidden;"})
     CHECK(parse_jaas(wrong).error().detail.find("hidden") == std::string::npos);
 }
 

@@ -4,7 +4,9 @@
 
 namespace faultline::acl_tests {
 
-TEST_CASE_METHOD(AclWorld, "acls: a request is served for its allowed topics, and a hidden topic looks like a missing one") {
+TEST_CASE_METHOD(AclWorld,
+                 "acls: a request is served for its allowed topics, and a hidden topic looks like "
+                 "a missing one") {
   as_client([&](Env& env) {
     RawClient admin(connect_as_member(env, 2));
     RawClient client(env, address(2));
@@ -24,22 +26,27 @@ TEST_CASE_METHOD(AclWorld, "acls: a request is served for its allowed topics, an
       described[*topic.name] = topic.error_code;
       CHECK(topic.topic_id.is_zero() == (topic.name != "open"));
     }
-    CHECK(produced == std::map<std::string, ErrorCode>{{"hidden", ErrorCode::topic_authorization_failed},
-                                                       {"missing", ErrorCode::topic_authorization_failed},
-                                                       {"open", ErrorCode::none}});
+    CHECK(produced ==
+          std::map<std::string, ErrorCode>{{"hidden", ErrorCode::topic_authorization_failed},
+                                           {"missing", ErrorCode::topic_authorization_failed},
+                                           {"open", ErrorCode::none}});
     CHECK(described == produced);
 
-    const protocol::MetadataRequest by_id{{{{broker(2).image().topic("hidden")->id, {}}, {Uuid::of(7, 7), {}}}}};
+    const protocol::MetadataRequest by_id{
+        {{{broker(2).image().topic("hidden")->id, {}}, {Uuid::of(7, 7), {}}}}};
     const auto topics = client.call(by_id, 12).topics;
     CHECK_FALSE(topics.at(0).name.has_value());
     CHECK(topics.at(1).error_code == ErrorCode::unknown_topic_id);
-    const auto page = client.call(protocol::DescribeTopicPartitionsRequest{{}, 1, {{"hidden", 0}}}, 0);
+    const auto page =
+        client.call(protocol::DescribeTopicPartitionsRequest{{}, 1, {{"hidden", 0}}}, 0);
     CHECK(page.topics.at(0).name == "open");
     CHECK_FALSE(page.next_cursor.has_value());
   });
 }
 
-TEST_CASE_METHOD(AclWorld, "acls: an open connection loses a right with its ACL, and a refused fetch has no records") {
+TEST_CASE_METHOD(
+    AclWorld,
+    "acls: an open connection loses a right with its ACL, and a refused fetch has no records") {
   as_client([&](Env& env) {
     RawClient admin(connect_as_member(env, 2));
     RawClient client(env, address(2));
@@ -65,8 +72,10 @@ TEST_CASE_METHOD(AclWorld, "acls: responses have only the authorized operations 
     RawClient client(env, address(2));
     start_coordinators(env, admin);
     set_acls(admin, {allowed(Operation::create, ResourceType::cluster, "kafka-cluster"),
-                     allowed(Operation::read, ResourceType::topic, "t"), allowed(Operation::remove, ResourceType::group, "g")});
-    const auto created = client.call(protocol::CreateTopicsRequest{{{"t", 1, 1, {}, {}}}}, 7).topics.at(0);
+                     allowed(Operation::read, ResourceType::topic, "t"),
+                     allowed(Operation::remove, ResourceType::group, "g")});
+    const auto created =
+        client.call(protocol::CreateTopicsRequest{{{"t", 1, 1, {}, {}}}}, 7).topics.at(0);
     CHECK(created.error_code == ErrorCode::none);
     CHECK(created.topic_config_error_code == ErrorCode::topic_authorization_failed);
     CHECK(created.num_partitions == -1);
@@ -82,7 +91,9 @@ TEST_CASE_METHOD(AclWorld, "acls: responses have only the authorized operations 
   });
 }
 
-TEST_CASE_METHOD(AclWorld, "acls: a pattern subscribes only to the topics that its member may describe, as the ACLs change") {
+TEST_CASE_METHOD(AclWorld,
+                 "acls: a pattern subscribes only to the topics that its member may describe, as "
+                 "the ACLs change") {
   as_client([&](Env& env) {
     RawClient admin(connect_as_member(env, 2));
     RawClient client(env, address(2));
@@ -98,13 +109,16 @@ TEST_CASE_METHOD(AclWorld, "acls: a pattern subscribes only to the topics that i
       CHECK(assigned[0].topic_id == broker(2).image().topic(visible)->id);
     }
     set_acls(admin, {member});
-    const auto described = client.call(protocol::ConsumerGroupDescribeRequest{{"g"}}, 1).groups.at(0);
+    const auto described =
+        client.call(protocol::ConsumerGroupDescribeRequest{{"g"}}, 1).groups.at(0);
     CHECK(described.error_code == ErrorCode::topic_authorization_failed);
     CHECK(described.members.empty());
   });
 }
 
-TEST_CASE("acls: the controller refuses what a broker lets pass, but creates the coordinators' topic for that broker") {
+TEST_CASE(
+    "acls: the controller refuses what a broker lets pass, but creates the coordinators' topic for "
+    "that broker") {
   AclWorld world([](BrokerConfig& config) {
     if (config.node_id == 2) config.super_users = "User:ANONYMOUS";
   });
@@ -120,7 +134,9 @@ TEST_CASE("acls: the controller refuses what a broker lets pass, but creates the
   CHECK(world.broker(2).image().topic("__consumer_offsets") != nullptr);
 }
 
-TEST_CASE_METHOD(AclWorld, "acls: a broker that starts does not serve by the ACLs that it had before (KAFKA-13649)") {
+TEST_CASE_METHOD(
+    AclWorld,
+    "acls: a broker that starts does not serve by the ACLs that it had before (KAFKA-13649)") {
   as_client([&](Env& env) {
     RawClient admin(connect_as_member(env, 2));
     create_topic(admin, "t");
@@ -142,7 +158,8 @@ TEST_CASE_METHOD(AclWorld, "acls: a broker that starts does not serve by the ACL
     std::optional<protocol::ListOffsetsResponse> response;
     while (!response) response = RawClient(env, address(2)).try_call(request, 8);
     CHECK(broker(1).controller_service()->active());
-    CHECK(response->topics.at(0).partitions.at(0).error_code == ErrorCode::topic_authorization_failed);
+    CHECK(response->topics.at(0).partitions.at(0).error_code ==
+          ErrorCode::topic_authorization_failed);
   });
 }
 
@@ -156,7 +173,8 @@ TEST_CASE("acls: a node that trusts all peers does not start with an authorizer"
   world.config().cluster_key->required = false;
   world.launch();
   REQUIRE(world.has_ended());
-  CHECK_THAT(world.ended().error().detail, Catch::Contains("authorizer.class.name") && Catch::Contains("faultline key"));
+  CHECK_THAT(world.ended().error().detail,
+             Catch::Contains("authorizer.class.name") && Catch::Contains("faultline key"));
 }
 
 }  // namespace faultline::acl_tests

@@ -31,8 +31,10 @@ struct Handshake {
 Handshake overhear(Env& env) {
   const std::unique_ptr<Listener> listener = *env.network.listen({"localhost", 7000});
   TaskGroup member(env.tasks);
-  member.spawn("member",
-               [&] { ClusterWorld::connect_as_member(env, 1, [](std::int32_t) { return Endpoint{"localhost", 7000}; }); });
+  member.spawn("member", [&] {
+    ClusterWorld::connect_as_member(env, 1,
+                                    [](std::int32_t) { return Endpoint{"localhost", 7000}; });
+  });
   RawClient connector(*listener->accept(no_deadline));
   RawClient acceptor(env, ClusterWorld::controller_address(1));
   const auto pass = [](RawClient& from, RawClient& to) {
@@ -47,12 +49,16 @@ Handshake overhear(Env& env) {
 }
 
 /// Sends a message in the name of node 99 to a node of the quorum.
-void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term term, const raft::MessageBody& body) {
-  const raft::Message message{replica_key(99, Uuid::of(9, 9)), cluster.broker(id).quorum().core().self(), term, body};
-  const std::vector<Slice> frame = quorum::message_frame({cluster.broker(id).cluster_id(), message});
+void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term term,
+           const raft::MessageBody& body) {
+  const raft::Message message{replica_key(99, Uuid::of(9, 9)),
+                              cluster.broker(id).quorum().core().self(), term, body};
+  const std::vector<Slice> frame =
+      quorum::message_frame({cluster.broker(id).cluster_id(), message});
   cluster.as_client([&](Env& env) {
-    const std::unique_ptr<Stream> stream = with_key ? ClusterWorld::connect_as_member(env, id, ClusterWorld::controller_address)
-                                                    : *env.network.connect(ClusterWorld::controller_address(id), no_deadline);
+    const std::unique_ptr<Stream> stream =
+        with_key ? ClusterWorld::connect_as_member(env, id, ClusterWorld::controller_address)
+                 : *env.network.connect(ClusterWorld::controller_address(id), no_deadline);
     static_cast<void>(write_all(*stream, frame, no_deadline));
     static_cast<void>(sleep_until(env.clock.now() + 50ms));
   });
@@ -60,12 +66,17 @@ void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term ter
 
 raft::AppendRequest committed_after(raft::Position last, raft::Term term, const Slice& command) {
   const raft::Index index = raft::next_after(last.index);
-  return {.previous = last, .entries = {{{term, index}, raft::Command{command}}}, .commit = index, .read_round = 0};
+  return {.previous = last,
+          .entries = {{{term, index}, raft::Command{command}}},
+          .commit = index,
+          .read_round = 0};
 }
 
 Slice command_of(const metadata::Record& record) { return metadata::encode({&record, 1}); }
 
-TEST_CASE("authentication: the key is not sent, and a proof that is replayed, reflected, cut or relayed fails") {
+TEST_CASE(
+    "authentication: the key is not sent, and a proof that is replayed, reflected, cut or relayed "
+    "fails") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     const Handshake heard = overhear(env);
@@ -75,7 +86,8 @@ TEST_CASE("authentication: the key is not sent, and a proof that is replayed, re
       RawClient outsider(env, ClusterWorld::controller_address(1));
       send_frame(outsider.stream(), heard.hello);
       const Slice challenge = *outsider.next_frame();
-      send_frame(outsider.stream(), std::array{heard.response, challenge.from(32), Slice()}[attempt]);
+      send_frame(outsider.stream(),
+                 std::array{heard.response, challenge.from(32), Slice()}[attempt]);
       CHECK_FALSE(counts_as_member(outsider));
     }
     RawClient relay(env, ClusterWorld::controller_address(2));
@@ -89,8 +101,9 @@ TEST_CASE("authentication: the key is not sent, and a proof that is replayed, re
 TEST_CASE("authentication: a wrong key fails at both ends, with one line in the log of each") {
   ClusterWorld cluster(brokers);
   int lines = 0;
-  cluster.world.on_event(
-      [&](const sim::TraceEvent& traced) { lines += traced.point != nullptr && traced.point->name == "auth.wrong_key"; });
+  cluster.world.on_event([&](const sim::TraceEvent& traced) {
+    lines += traced.point != nullptr && traced.point->name == "auth.wrong_key";
+  });
   cluster.as_client([&](Env& env) {
     quorum::Authenticator other(env, 4, ClusterKey{.secret = {9}, .required = false});
     for (int attempt = 0; attempt < 5; ++attempt)
@@ -99,7 +112,9 @@ TEST_CASE("authentication: a wrong key fails at both ends, with one line in the 
   CHECK(lines == 2);
 }
 
-TEST_CASE("authentication: a node that has replaced its key resets the connections of the old one, and refuses new ones") {
+TEST_CASE(
+    "authentication: a node that has replaced its key resets the connections of the old one, and "
+    "refuses new ones") {
   ClusterWorld cluster(brokers);
   const ClusterKey::Secret next{7};
   ClusterKey file = test_key;
@@ -108,7 +123,9 @@ TEST_CASE("authentication: a node that has replaced its key resets the connectio
   });
   cluster.as_client([&](Env& env) {
     const auto connects = [&](const ClusterKey& key) {
-      return quorum::Authenticator(env, 4, key).connect(1, ClusterWorld::address(1), no_deadline).has_value();
+      return quorum::Authenticator(env, 4, key)
+          .connect(1, ClusterWorld::address(1), no_deadline)
+          .has_value();
     };
     const auto change = [&](const ClusterKey& key) {
       file = key;
@@ -134,7 +151,9 @@ TEST_CASE("authentication: only a member can raise a term") {
   CHECK((cluster.broker(1).quorum().core().term() >= raft::Term(50)) == with_key);
 }
 
-TEST_CASE("authentication: an unauthenticated peer's fetches in the name of a follower acknowledge nothing") {
+TEST_CASE(
+    "authentication: an unauthenticated peer's fetches in the name of a follower acknowledge "
+    "nothing") {
   ClusterWorld cluster(brokers);
   std::int32_t leader = 0;
   cluster.as_client([&](Env& env) {
@@ -153,11 +172,14 @@ TEST_CASE("authentication: an unauthenticated peer's fetches in the name of a fo
     request.replica_id = other_than(leader);
     CHECK(only(outsider.call(request, 4)).error_code == ErrorCode::cluster_authorization_failed);
     outsider.end();
-    CHECK(only(producer.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::request_timed_out);
+    CHECK(only(producer.receive<protocol::ProduceResponse>(newest_produce)).error_code ==
+          ErrorCode::request_timed_out);
   });
 }
 
-TEST_CASE("authentication: an impossible term, leader, entry or snapshot of a member is refused and not stored") {
+TEST_CASE(
+    "authentication: an impossible term, leader, entry or snapshot of a member is refused and not "
+    "stored") {
   ClusterWorld cluster(brokers);
   cluster.world.run_for(1s);
   int refusals = 0;
@@ -169,21 +191,26 @@ TEST_CASE("authentication: an impossible term, leader, entry or snapshot of a me
   forge(cluster, true, 1, raft::Term((1 << 30) - 1), raft::VoteRequest{});
   forge(cluster, true, 1, last.term, raft::AppendRequest{});
   for (const Slice& command :
-       {garbage, command_of(metadata::TopicRecord{Uuid::of(1, 1), "../outside"}), command_of(metadata::PartitionRecord{})})
+       {garbage, command_of(metadata::TopicRecord{Uuid::of(1, 1), "../outside"}),
+        command_of(metadata::PartitionRecord{})})
     forge(cluster, true, 1, later, committed_after(last, later, command));
-  forge(cluster, true, 1, later, raft::SnapshotChunk{{{later, last.index + 9}, core.voters(), 1}, 0, garbage, 0});
+  forge(cluster, true, 1, later,
+        raft::SnapshotChunk{{{later, last.index + 9}, core.voters(), 1}, 0, garbage, 0});
   REQUIRE(refusals == 6);
   CHECK(core.term() == last.term);
   CHECK(core.log().last() == last);
 }
 
-TEST_CASE("authentication: a committed record that does not fit the metadata ends no node, now or at its next start") {
+TEST_CASE(
+    "authentication: a committed record that does not fit the metadata ends no node, now or at its "
+    "next start") {
   ClusterWorld cluster(brokers);
   cluster.world.run_for(1s);
   const raft::Position last = cluster.broker(1).quorum().core().log().last();
   const raft::Term later = last.term + 5;
   for (std::int32_t id = 1; id <= brokers; ++id)
-    forge(cluster, true, id, later, committed_after(last, later, command_of(metadata::RemoveTopicRecord{Uuid::of(7, 7)})));
+    forge(cluster, true, id, later,
+          committed_after(last, later, command_of(metadata::RemoveTopicRecord{Uuid::of(7, 7)})));
   cluster.world.run_for(5s);
   REQUIRE(cluster.ready_count() == brokers);
   cluster.crash(1);

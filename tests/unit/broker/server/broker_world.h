@@ -30,7 +30,8 @@ class BrokerWorld {
   explicit BrokerWorld(BrokerConfig config = test_config(), const sim::Options& options = {})
       : config_(std::move(config)),
         world(options),
-        broker(world.add_node("broker", {"broker"}, [this](Env& env) { serve(env); }, {.start = false})) {
+        broker(world.add_node("broker", {"broker"}, [this](Env& env) { serve(env); },
+                              {.start = false})) {
     start();
   }
 
@@ -96,8 +97,11 @@ class BrokerWorld {
     std::size_t partitions = 0;
     for (const auto& [id, topic] : image.topics()) partitions += topic.partitions.size();
     const auto here = running_->replicas().partitions();
-    const auto leads = [](const std::shared_ptr<Partition>& partition) { return partition->leads(); };
-    return std::ranges::all_of(here, leads) && here.size() + running_->replicas().offline().size() == partitions;
+    const auto leads = [](const std::shared_ptr<Partition>& partition) {
+      return partition->leads();
+    };
+    return std::ranges::all_of(here, leads) &&
+           here.size() + running_->replicas().offline().size() == partitions;
   }
 
   void serve(Env& env) {

@@ -7,7 +7,8 @@
 
 namespace faultline {
 
-TEST_CASE("client: what the producer was told is stored is what the consumer reads, over power cuts") {
+TEST_CASE(
+    "client: what the producer was told is stored is what the consumer reads, over power cuts") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     sim::Options options;
     options.seed = seed;
@@ -46,7 +47,8 @@ TEST_CASE("client: what the producer was told is stored is what the consumer rea
       for (int quiet = 0; quiet < 3;) {
         const auto polled = consumer.poll(1s);
         REQUIRE(polled.has_value());
-        for (const client::ConsumerRecord& record : polled->records) read.insert(std::string(client::text_of(record.value)));
+        for (const client::ConsumerRecord& record : polled->records)
+          read.insert(std::string(client::text_of(record.value)));
         quiet = polled->records.empty() ? quiet + 1 : 0;
       }
     });

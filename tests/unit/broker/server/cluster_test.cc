@@ -21,11 +21,14 @@ std::string contents(const Page& page) {
     for (const auto& partition : topic.partitions)
       text += topic.name.value_or("?") + ":" + std::to_string(partition.partition_index) + " ";
   }
-  if (page.next_cursor) text += "> " + page.next_cursor->topic_name + ":" + std::to_string(page.next_cursor->partition_index);
+  if (page.next_cursor)
+    text += "> " + page.next_cursor->topic_name + ":" +
+            std::to_string(page.next_cursor->partition_index);
   return text;
 }
 
-protocol::DescribeTopicPartitionsRequest page_request(const std::vector<std::string>& topics, std::int32_t limit) {
+protocol::DescribeTopicPartitionsRequest page_request(const std::vector<std::string>& topics,
+                                                      std::int32_t limit) {
   protocol::DescribeTopicPartitionsRequest request;
   for (const std::string& topic : topics) request.topics.push_back({topic});
   request.response_partition_limit = limit;
@@ -38,7 +41,8 @@ std::string outcomes(const protocol::ElectLeadersResponse& response) {
   for (const auto& topic : response.replica_election_results) {
     for (const auto& partition : topic.partition_result) {
       text += text.empty() ? "" : " ";
-      text += topic.topic + ":" + std::to_string(partition.partition_id) + "=" + std::string(to_string(partition.error_code));
+      text += topic.topic + ":" + std::to_string(partition.partition_id) + "=" +
+              std::string(to_string(partition.error_code));
     }
   }
   return text;
@@ -80,21 +84,28 @@ TEST_CASE("leaders: an unknown kind of election is refused as a whole") {
   });
 }
 
-TEST_CASE("reassignments: none is ever under way, none can be cancelled, and only the one broker can be asked for") {
+TEST_CASE(
+    "reassignments: none is ever under way, none can be cancelled, and only the one broker can be "
+    "asked for") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
-    const auto reassign = [&](const std::string& topic, std::optional<std::vector<std::int32_t>> replicas) {
+    const auto reassign = [&](const std::string& topic,
+                              std::optional<std::vector<std::int32_t>> replicas) {
       protocol::AlterPartitionReassignmentsRequest request;
       auto& wanted = request.topics.emplace_back();
       wanted.name = topic;
       wanted.partitions.push_back({0, std::move(replicas)});
-      return ask<protocol::AlterPartitionReassignmentsResponse>(client, request).responses.at(0).partitions.at(0).error_code;
+      return ask<protocol::AlterPartitionReassignmentsResponse>(client, request)
+          .responses.at(0)
+          .partitions.at(0)
+          .error_code;
     };
     REQUIRE(reassign("t", std::vector<std::int32_t>{1}) == ErrorCode::none);
     REQUIRE(reassign("t", std::vector<std::int32_t>{2}) == ErrorCode::invalid_replica_assignment);
-    REQUIRE(reassign("t", std::vector<std::int32_t>{1, 2}) == ErrorCode::invalid_replica_assignment);
+    REQUIRE(reassign("t", std::vector<std::int32_t>{1, 2}) ==
+            ErrorCode::invalid_replica_assignment);
     REQUIRE(reassign("t", std::nullopt) == ErrorCode::no_reassignment_in_progress);
     REQUIRE(reassign("u", std::vector<std::int32_t>{1}) == ErrorCode::unknown_topic_or_partition);
     protocol::ListPartitionReassignmentsRequest list;
@@ -115,7 +126,8 @@ TEST_CASE("topic partitions: pages follow each other without gap or repeat, what
     REQUIRE(create_topic(client, "c", 1) == ErrorCode::none);
     const std::string everything = "a:0 a:1 b:0 b:1 b:2 c:0 ";
     for (const bool by_name : {false, true}) {
-      const std::vector<std::string> topics = by_name ? std::vector<std::string>{"c", "a", "b", "a"} : std::vector<std::string>{};
+      const std::vector<std::string> topics =
+          by_name ? std::vector<std::string>{"c", "a", "b", "a"} : std::vector<std::string>{};
       for (std::int32_t limit = 1; limit <= 7; ++limit) {
         protocol::DescribeTopicPartitionsRequest request = page_request(topics, limit);
         std::string all;
@@ -135,7 +147,9 @@ TEST_CASE("topic partitions: pages follow each other without gap or repeat, what
   });
 }
 
-TEST_CASE("topic partitions: the response has the leader, the replicas, and empty lists where there are none") {
+TEST_CASE(
+    "topic partitions: the response has the leader, the replicas, and empty lists where there are "
+    "none") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -155,19 +169,24 @@ TEST_CASE("topic partitions: the response has the leader, the replicas, and empt
     REQUIRE(partition.offline_replicas.empty());
     REQUIRE(partition.eligible_leader_replicas == std::vector<std::int32_t>{});
     REQUIRE(partition.last_known_elr == std::vector<std::int32_t>{});
-    REQUIRE(ask<Page>(client, page_request({"not/legal"}, 10)).topics.at(0).error_code == ErrorCode::invalid_topic_exception);
+    REQUIRE(ask<Page>(client, page_request({"not/legal"}, 10)).topics.at(0).error_code ==
+            ErrorCode::invalid_topic_exception);
     // It never creates what it is asked for.
-    REQUIRE(metadata_of(client, {"missing"}).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(metadata_of(client, {"missing"}).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
   });
 }
 
-TEST_CASE("topic partitions: a cursor must be at one of the topics asked for, and at no negative partition") {
+TEST_CASE(
+    "topic partitions: a cursor must be at one of the topics asked for, and at no negative "
+    "partition") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "a") == ErrorCode::none);
     REQUIRE(create_topic(client, "b", 2) == ErrorCode::none);
-    const auto page_from = [&](const std::vector<std::string>& topics, const std::string& at, std::int32_t partition) {
+    const auto page_from = [&](const std::vector<std::string>& topics, const std::string& at,
+                               std::int32_t partition) {
       protocol::DescribeTopicPartitionsRequest request = page_request(topics, 10);
       request.cursor = protocol::DescribeTopicPartitionsCursor{at, partition};
       return ask<Page>(client, request);
@@ -179,7 +198,8 @@ TEST_CASE("topic partitions: a cursor must be at one of the topics asked for, an
     REQUIRE(contents(page_from({"a", "b"}, "b", 0)) == "b:0 b:1 ");
     const Page elsewhere = page_from({"a", "b"}, "c", 0);
     REQUIRE(elsewhere.topics.size() == 2);
-    for (const auto& topic : elsewhere.topics) REQUIRE(topic.error_code == ErrorCode::invalid_request);
+    for (const auto& topic : elsewhere.topics)
+      REQUIRE(topic.error_code == ErrorCode::invalid_request);
   });
 }
 

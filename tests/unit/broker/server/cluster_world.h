@@ -24,15 +24,16 @@ class ClusterWorld {
  public:
   /// Starts `count` brokers with ids from 1, and runs until they all serve clients. `edit` may
   /// change their configuration. The last `observers` brokers are not voters.
-  explicit ClusterWorld(std::int32_t count, const std::function<void(BrokerConfig&)>& edit = {}, const sim::Options& options = {},
-                        std::int32_t observers = 0)
+  explicit ClusterWorld(std::int32_t count, const std::function<void(BrokerConfig&)>& edit = {},
+                        const sim::Options& options = {}, std::int32_t observers = 0)
       : voters_(count - observers), world(options) {
     members_.resize(static_cast<std::size_t>(count));
     for (std::int32_t id = 1; id <= count; ++id) {
       Member& member = member_of(id);
       member.config = config_of(id);
       if (edit) edit(member.config);
-      member.node = world.add_node(host_of(id), {host_of(id)}, [this, id](Env& env) { serve(id, env); });
+      member.node =
+          world.add_node(host_of(id), {host_of(id)}, [this, id](Env& env) { serve(id, env); });
     }
     run_until([&] { return ready_count() == count; }, 60s);
   }
@@ -40,8 +41,10 @@ class ClusterWorld {
   static Endpoint address(std::int32_t id) { return {host_of(id), 9092}; }
   static Endpoint controller_address(std::int32_t id) { return {host_of(id), 9093}; }
   /// Connects to a listener of node `id`, and authenticates with the cluster key.
-  static std::unique_ptr<Stream> connect_as_member(Env& env, std::int32_t id, Endpoint (*listener)(std::int32_t) = address) {
-    Result<std::unique_ptr<Stream>> stream = quorum::Authenticator(env, 99, test_key).connect(id, listener(id), no_deadline);
+  static std::unique_ptr<Stream> connect_as_member(Env& env, std::int32_t id,
+                                                   Endpoint (*listener)(std::int32_t) = address) {
+    Result<std::unique_ptr<Stream>> stream =
+        quorum::Authenticator(env, 99, test_key).connect(id, listener(id), no_deadline);
     REQUIRE(stream.has_value());
     return std::move(*stream);
   }
@@ -68,7 +71,9 @@ class ClusterWorld {
     member.ended.reset();
     world.schedule(world.now(), [&member] { member.stop->set(); });
   }
-  bool has_stopped(std::int32_t id) { return member_of(id).ended.has_value() && !world.is_running(node(id)); }
+  bool has_stopped(std::int32_t id) {
+    return member_of(id).ended.has_value() && !world.is_running(node(id));
+  }
   /// Asks the broker to stop, and waits for it. Returns the result of run_broker.
   Result<> stop(std::int32_t id, Duration limit = 60s) {
     begin_stop(id);
@@ -78,14 +83,16 @@ class ClusterWorld {
   /// Returns the id of the active controller, if there is one.
   std::optional<std::int32_t> active_controller() const {
     for (const Member& member : members_) {
-      if (member.running != nullptr && member.running->controller_service()->active()) return member.config.node_id;
+      if (member.running != nullptr && member.running->controller_service()->active())
+        return member.config.node_id;
     }
     return std::nullopt;
   }
 
   /// Runs `body` to completion in a new client process.
   void as_client(std::function<void(Env&)> body, Duration limit = 1h) {
-    const sim::NodeId client = world.add_node("client-" + std::to_string(++clients_), {}, std::move(body));
+    const sim::NodeId client =
+        world.add_node("client-" + std::to_string(++clients_), {}, std::move(body));
     run_until([&] { return !world.is_running(client); }, limit);
   }
 
@@ -121,7 +128,8 @@ class ClusterWorld {
     if (id > voters_) config.process_roles = "broker";
     for (std::int32_t voter = 1; voter <= voters_; ++voter) {
       if (voter > 1) config.controller_quorum_bootstrap_servers += ",";
-      config.controller_quorum_bootstrap_servers += std::to_string(voter) + "@" + to_string(controller_address(voter));
+      config.controller_quorum_bootstrap_servers +=
+          std::to_string(voter) + "@" + to_string(controller_address(voter));
     }
     return config;
   }
@@ -129,7 +137,8 @@ class ClusterWorld {
   void format(std::int32_t id, Env& env) {
     std::vector<raft::Voter> voters;
     for (std::int32_t voter = 1; voter <= voters_; ++voter)
-      voters.push_back({replica_key(voter, directory_of(voter)), to_string(controller_address(voter))});
+      voters.push_back(
+          {replica_key(voter, directory_of(voter)), to_string(controller_address(voter))});
     StorageFormat format;
     format.node_id = id;
     format.cluster_id = member_of(id).config.cluster_id;

@@ -24,11 +24,15 @@ std::vector<std::uint8_t> bare_request(std::int16_t key, std::int16_t version) {
   return bytes;
 }
 
-bool responds(RawClient& client) { return client.call(protocol::ApiVersionsRequest{}, 0).error_code == ErrorCode::none; }
+bool responds(RawClient& client) {
+  return client.call(protocol::ApiVersionsRequest{}, 0).error_code == ErrorCode::none;
+}
 
 }  // namespace
 
-TEST_CASE("connection: a request over the limit or of negative length ends it, after the responses that are due") {
+TEST_CASE(
+    "connection: a request over the limit or of negative length ends it, after the responses that "
+    "are due") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 2'000'000;
   for (const std::int32_t length : {2'000'001, INT32_MAX, -1, INT32_MIN}) {
@@ -38,7 +42,8 @@ TEST_CASE("connection: a request over the limit or of negative length ends it, a
       REQUIRE(create_topic(client, "t") == ErrorCode::none);
       client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
       client.send_bytes(length_prefix(length));
-      REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::none);
+      REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code ==
+              ErrorCode::none);
       client.end();
       RawClient other(env);
       REQUIRE(responds(other));
@@ -56,14 +61,16 @@ TEST_CASE("connection: the largest request that is allowed is served") {
     store_be(request.data(), std::int32_t{2'000'000});
     request.resize(protocol::frame_length_bytes + 2'000'000);
     client.send_bytes(request);
-    const Result<Slice> response = client.next_frame();  // The bytes after the ApiVersions request are ignored.
+    // The bytes after the ApiVersions request are ignored.
+    const Result<Slice> response = client.next_frame();
     REQUIRE(response.has_value());
     RawClient other(env);
     REQUIRE(responds(other));
   });
 }
 
-TEST_CASE("connection: one without requests is closed after connections.max.idle.ms, a busy one is not") {
+TEST_CASE(
+    "connection: one without requests is closed after connections.max.idle.ms, a busy one is not") {
   BrokerConfig config = test_config();
   config.connections_max_idle_ms = 10'000;
   BrokerWorld broker(config);
@@ -82,7 +89,9 @@ TEST_CASE("connection: one without requests is closed after connections.max.idle
   });
 }
 
-TEST_CASE("connection: one that sends a request byte by byte is closed after request.receive.timeout.ms") {
+TEST_CASE(
+    "connection: one that sends a request byte by byte is closed after "
+    "request.receive.timeout.ms") {
   BrokerConfig config = test_config();
   config.request_receive_timeout_ms = 5'000;
   BrokerWorld broker(config);
@@ -104,7 +113,9 @@ TEST_CASE("connection: one that sends a request byte by byte is closed after req
   });
 }
 
-TEST_CASE("connection: beyond max.connections new ones are closed at once, and there is space again when one ends") {
+TEST_CASE(
+    "connection: beyond max.connections new ones are closed at once, and there is space again when "
+    "one ends") {
   BrokerConfig config = test_config();
   config.max_connections = 3;
   BrokerWorld broker(config);
@@ -123,7 +134,9 @@ TEST_CASE("connection: beyond max.connections new ones are closed at once, and t
   });
 }
 
-TEST_CASE("connection: max.connections counts those that are there, however others ended, and never those it turned away") {
+TEST_CASE(
+    "connection: max.connections counts those that are there, however others ended, and never "
+    "those it turned away") {
   BrokerConfig config = test_config();
   config.max_connections = 2;
   BrokerWorld broker(config);
@@ -140,7 +153,9 @@ TEST_CASE("connection: max.connections counts those that are there, however othe
       switch (round) {
         case 0: second->stream().reset(); break;
         case 1: REQUIRE(second->stream().shutdown_write().has_value()); break;
-        case 2: second->send(fetch_request("none", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name); break;
+        case 2:
+          second->send(fetch_request("none", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name);
+          break;
         case 3: second->send_bytes(length_prefix(-1)); break;
         default: break;  // closed without a word
       }
@@ -152,7 +167,8 @@ TEST_CASE("connection: max.connections counts those that are there, however othe
   });
 }
 
-TEST_CASE("connection: the long poll of a client that has gone ends at once, and its slot is free") {
+TEST_CASE(
+    "connection: the long poll of a client that has gone ends at once, and its slot is free") {
   for (const bool reset : {false, true}) {
     BrokerConfig config = test_config();
     config.max_connections = 2;
@@ -174,7 +190,8 @@ TEST_CASE("connection: the long poll of a client that has gone ends at once, and
   }
 }
 
-TEST_CASE("connection: a client that has only shut its sending side gets the response of its long poll") {
+TEST_CASE(
+    "connection: a client that has only shut its sending side gets the response of its long poll") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -186,7 +203,9 @@ TEST_CASE("connection: a client that has only shut its sending side gets the res
   });
 }
 
-TEST_CASE("connection: ApiVersions of an unknown version gets version 0 with UNSUPPORTED_VERSION, and the connection goes on") {
+TEST_CASE(
+    "connection: ApiVersions of an unknown version gets version 0 with UNSUPPORTED_VERSION, and "
+    "the connection goes on") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -209,16 +228,19 @@ TEST_CASE("connection: what ApiVersions lists is served, and nothing else") {
     for (const auto& api : versions.api_keys) {
       if (api.api_key == protocol::ApiKey::api_versions) continue;
       RawClient other(env);
-      other.send_bytes(bare_request(static_cast<std::int16_t>(api.api_key), static_cast<std::int16_t>(api.max_version + 1)));
+      other.send_bytes(bare_request(static_cast<std::int16_t>(api.api_key),
+                                    static_cast<std::int16_t>(api.max_version + 1)));
       other.end();
     }
-    for (const std::int16_t key : {std::int16_t{8}, std::int16_t{22}, std::int16_t{999}, std::int16_t{-1}}) {
+    for (const std::int16_t key :
+         {std::int16_t{8}, std::int16_t{22}, std::int16_t{999}, std::int16_t{-1}}) {
       RawClient other(env);
       other.send_bytes(bare_request(key, 0));
       other.end();
     }
     const auto is_listed = [&](protocol::ApiKey key) {
-      return std::ranges::any_of(versions.api_keys, [&](const auto& api) { return api.api_key == key; });
+      return std::ranges::any_of(versions.api_keys,
+                                 [&](const auto& api) { return api.api_key == key; });
     };
     for (const protocol::AnyMessage& request : protocol::all_requests()) {
       if (is_listed(request.key)) continue;
@@ -240,14 +262,18 @@ TEST_CASE("connection: responses keep the order of their requests, also after a 
     client.send(fetch_request("t", 0, 0), fetch_by_name);
     // The produce request is started when it arrives, and so ends the poll in front of it.
     const Time begin = env.clock.now();
-    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)) == std::vector<std::string>{"x"});
+    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)) ==
+            std::vector<std::string>{"x"});
     REQUIRE(env.clock.now() - begin < 1s);
     REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).base_offset == 0);
-    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)) == std::vector<std::string>{"x"});
+    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)) ==
+            std::vector<std::string>{"x"});
   });
 }
 
-TEST_CASE("connection: peers that announce large requests and send nothing do not keep others from producing") {
+TEST_CASE(
+    "connection: peers that announce large requests and send nothing do not keep others from "
+    "producing") {
   BrokerConfig config = test_config();
   config.queued_max_request_bytes = config.socket_request_max_bytes;
   BrokerWorld broker(config);

@@ -15,7 +15,8 @@ namespace {
 using namespace protocol;
 using Right = std::pair<ResourceType, Operation>;
 
-/// What a request can act on. The topic has a record, the group an offset, and the producer an open transaction in partition 0.
+/// What a request can act on. The topic has a record, the group an offset, and the producer an open
+/// transaction in partition 0.
 struct Scene {
   std::string prefix;  // of both topics
   std::string topic;
@@ -27,7 +28,8 @@ struct Scene {
   std::int16_t epoch = -1;
 };
 
-/// One of `rights` is needed. Without it the response has `error`, or, if that is none, leaves out `hidden`.
+/// One of `rights` is needed. Without it the response has `error`, or, if that is none, leaves out
+/// `hidden`.
 struct Need {
   std::vector<Right> rights;
   ErrorCode error;
@@ -46,36 +48,50 @@ struct Case {
 
 template <class Request>
 Case with(const Request& request, Version version, Effect effect, std::vector<Need> needs) {
-  return {Request::api_key, version, concatenate(request_frame(1, "raw", version, request)), effect, std::move(needs)};
+  return {Request::api_key, version, concatenate(request_frame(1, "raw", version, request)), effect,
+          std::move(needs)};
 }
 
 Need on(ResourceType type, Operation operation, ErrorCode error) {
   Need need{{{type, operation}}, error};
-  if (operation == Operation::describe_configs) need.rights.emplace_back(type, Operation::alter_configs);
+  if (operation == Operation::describe_configs)
+    need.rights.emplace_back(type, Operation::alter_configs);
   if (operation != Operation::describe) return need;
-  for (const Operation stronger : {Operation::read, Operation::write, Operation::remove, Operation::alter})
+  for (const Operation stronger :
+       {Operation::read, Operation::write, Operation::remove, Operation::alter})
     need.rights.emplace_back(type, stronger);
   return need;
 }
-Need topic(Operation operation) { return on(ResourceType::topic, operation, ErrorCode::topic_authorization_failed); }
-Need group(Operation operation) { return on(ResourceType::group, operation, ErrorCode::group_authorization_failed); }
-Need cluster(Operation operation) { return on(ResourceType::cluster, operation, ErrorCode::cluster_authorization_failed); }
+Need topic(Operation operation) {
+  return on(ResourceType::topic, operation, ErrorCode::topic_authorization_failed);
+}
+Need group(Operation operation) {
+  return on(ResourceType::group, operation, ErrorCode::group_authorization_failed);
+}
+Need cluster(Operation operation) {
+  return on(ResourceType::cluster, operation, ErrorCode::cluster_authorization_failed);
+}
 Need txn(Operation operation) {
-  return on(ResourceType::transactional_id, operation, ErrorCode::transactional_id_authorization_failed);
+  return on(ResourceType::transactional_id, operation,
+            ErrorCode::transactional_id_authorization_failed);
 }
 /// The error is that of `first`.
 Need either(Need first, const Need& second) {
   first.rights.insert(first.rights.end(), second.rights.begin(), second.rights.end());
   return first;
 }
-Need listed(const Need& need, std::string Scene::* name) { return {need.rights, ErrorCode::none, name}; }
+Need listed(const Need& need, std::string Scene::* name) {
+  return {need.rights, ErrorCode::none, name};
+}
 
 std::vector<Case> record_cases(const Scene& s) {
   using enum Operation;
   ProduceRequest by_id = produce_request("", 1, batch_of({"v"}));
   by_id.topic_data[0].topic_id = s.topic_id;
-  const BatchOptions in_transaction{
-      .producer_id = s.producer, .producer_epoch = s.epoch, .base_sequence = 0, .transactional = true};
+  const BatchOptions in_transaction{.producer_id = s.producer,
+                                    .producer_epoch = s.epoch,
+                                    .base_sequence = 0,
+                                    .transactional = true};
   ProduceRequest transactional = produce_request(s.topic, 1, batch_of({"v"}, 1000, in_transaction));
   transactional.transactional_id = s.transaction;
   FetchRequest fetch = fetch_request(s.topic, 1, 0);
@@ -88,8 +104,10 @@ std::vector<Case> record_cases(const Scene& s) {
       with(transactional, 12, changes, {txn(write), topic(write)}),  // CVE-2018-17196
       with(fetch, 12, harmless, {topic(read)}),
       with(fetch, 13, harmless, {topic(read)}),
-      with(as_follower, 12, harmless, {{{}, ErrorCode::topic_authorization_failed}}),  // CVE-2018-1288
-      with(ListOffsetsRequest{-1, 0, {{s.topic, {{1, -1, latest}}}}}, 8, harmless, {topic(describe)}),
+      // CVE-2018-1288
+      with(as_follower, 12, harmless, {{{}, ErrorCode::topic_authorization_failed}}),
+      with(ListOffsetsRequest{-1, 0, {{s.topic, {{1, -1, latest}}}}}, 8, harmless,
+           {topic(describe)}),
       with(OffsetForLeaderEpochRequest{-1, {{s.topic, {{1, -1, 0}}}}}, 4, harmless,
            {either(topic(describe), cluster(cluster_action))}),
       with(DeleteRecordsRequest{{{s.topic, {{1, 1}}}}, 1000}, 2, changes, {topic(remove)}),
@@ -99,25 +117,34 @@ std::vector<Case> record_cases(const Scene& s) {
 
 std::vector<Case> topic_cases(const Scene& s) {
   using enum Operation;
-  const auto metadata = [](const Uuid& id, const std::string& name) { return MetadataRequest{{{{id, name}}}}; };
+  const auto metadata = [](const Uuid& id, const std::string& name) {
+    return MetadataRequest{{{{id, name}}}};
+  };
   std::vector<Case> cases{
       with(metadata({}, s.topic), 0, harmless, {topic(describe)}),
       with(metadata(s.topic_id, ""), 12, harmless, {topic(describe)}),
-      with(metadata({}, s.new_topic), 12, changes, {topic(describe), either(topic(create), cluster(create))}),
+      with(metadata({}, s.new_topic), 12, changes,
+           {topic(describe), either(topic(create), cluster(create))}),
       with(MetadataRequest{}, 12, harmless, {listed(topic(describe), &Scene::topic)}),
       with(DescribeTopicPartitionsRequest{{{s.topic}}, 10, {}}, 0, harmless, {topic(describe)}),
       with(DescribeTopicPartitionsRequest{}, 0, harmless, {listed(topic(describe), &Scene::topic)}),
-      with(CreateTopicsRequest{{{s.new_topic, 1, 1, {}, {}}}}, 4, changes, {either(topic(create), cluster(create))}),
-      with(DeleteTopicsRequest{{}, {s.topic}, 1000}, 5, changes, {either(topic(remove), cluster(remove))}),
-      with(DeleteTopicsRequest{{{{}, s.topic_id}}, {}, 1000}, 6, changes, {either(topic(remove), cluster(remove))}),
+      with(CreateTopicsRequest{{{s.new_topic, 1, 1, {}, {}}}}, 4, changes,
+           {either(topic(create), cluster(create))}),
+      with(DeleteTopicsRequest{{}, {s.topic}, 1000}, 5, changes,
+           {either(topic(remove), cluster(remove))}),
+      with(DeleteTopicsRequest{{{{}, s.topic_id}}, {}, 1000}, 6, changes,
+           {either(topic(remove), cluster(remove))}),
       with(CreatePartitionsRequest{{{s.topic, 3, {}}}, 1000}, 3, changes, {topic(alter)}),
   };
   const std::string number = s.group.substr(1, s.group.size() - 2);
-  const auto add_settings = [&](std::int8_t type, const std::string& name, const std::string& key, Need (*need)(Operation)) {
-    cases.push_back(with(DescribeConfigsRequest{{{type, name, {{key}}}}}, 4, harmless, {need(describe_configs)}));
-    cases.push_back(with(AlterConfigsRequest{{{type, name, {{key, "5" + number}}}}}, 2, changes, {need(alter_configs)}));
-    cases.push_back(
-        with(IncrementalAlterConfigsRequest{{{type, name, {{key, 0, "5" + number}}}}}, 1, changes, {need(alter_configs)}));
+  const auto add_settings = [&](std::int8_t type, const std::string& name, const std::string& key,
+                                Need (*need)(Operation)) {
+    cases.push_back(with(DescribeConfigsRequest{{{type, name, {{key}}}}}, 4, harmless,
+                         {need(describe_configs)}));
+    cases.push_back(with(AlterConfigsRequest{{{type, name, {{key, "5" + number}}}}}, 2, changes,
+                         {need(alter_configs)}));
+    cases.push_back(with(IncrementalAlterConfigsRequest{{{type, name, {{key, 0, "5" + number}}}}},
+                         1, changes, {need(alter_configs)}));
   };
   add_settings(2, s.topic, "retention.ms", topic);
   add_settings(32, s.group, "consumer.heartbeat.interval.ms", group);
@@ -128,51 +155,71 @@ std::vector<Case> topic_cases(const Scene& s) {
 std::vector<Case> group_cases(const Scene& s) {
   using enum Operation;
   using Topics = std::vector<OffsetFetchRequest::Topic>;
-  ConsumerGroupHeartbeatRequest join{s.group, "m", 0, {}, {}, 3'600'000, std::vector{s.topic}, {}, {}, {}};
+  ConsumerGroupHeartbeatRequest join{s.group, "m", 0, {}, {}, 3'600'000, std::vector{s.topic},
+                                     {},      {},  {}};
   join.topic_partitions.emplace();
-  const OffsetCommitRequest commit{s.group, -1, "", {}, -1, {{s.topic, {{1, 1, -1, {}}}, s.topic_id}}};
+  const OffsetCommitRequest commit{s.group, -1, "",
+                                   {},      -1, {{s.topic, {{1, 1, -1, {}}}, s.topic_id}}};
   const Topics wanted{{s.topic, {1}, s.topic_id}};
   return {
       with(FindCoordinatorRequest{s.group, 0, {}}, 3, harmless, {group(describe)}),
       with(FindCoordinatorRequest{"", 1, {s.transaction}}, 4, harmless, {txn(describe)}),
-      with(JoinGroupRequest{s.group, 1'800'000, 1'800'000, "", {}, "any", {{"p", {1}}}, {}}, 9, harmless, {group(read)}),
+      with(JoinGroupRequest{s.group, 1'800'000, 1'800'000, "", {}, "any", {{"p", {1}}}, {}}, 9,
+           harmless, {group(read)}),
       with(SyncGroupRequest{s.group, 1, "m", {}, {}, {}, {}}, 3, harmless, {group(read)}),
       with(HeartbeatRequest{s.group, 1, "m", {}}, 4, harmless, {group(read)}),
       with(LeaveGroupRequest{s.group, "m", {}}, 2, harmless, {group(read)}),
       with(join, 1, changes, {group(read), topic(describe)}),
       with(DescribeGroupsRequest{{s.group}}, 5, harmless, {group(describe)}),
       with(ConsumerGroupDescribeRequest{{s.group}}, 1, harmless, {group(describe)}),
-      with(ListGroupsRequest{}, 5, harmless, {listed(either(group(describe), cluster(describe)), &Scene::group)}),
+      with(ListGroupsRequest{}, 5, harmless,
+           {listed(either(group(describe), cluster(describe)), &Scene::group)}),
       with(DeleteGroupsRequest{{s.group}}, 2, changes, {group(remove)}),
       with(commit, 9, changes, {group(read), topic(read)}),
       with(commit, 10, changes, {group(read), topic(read)}),
-      with(OffsetFetchRequest{s.group, wanted, {}}, 1, harmless, {group(describe), topic(describe)}),
-      with(OffsetFetchRequest{s.group, {}, {}}, 7, harmless, {group(describe), listed(topic(describe), &Scene::topic)}),
-      with(OffsetFetchRequest{"", {}, {{s.group, {}, -1, wanted}}}, 10, harmless, {group(describe), topic(describe)}),
+      with(OffsetFetchRequest{s.group, wanted, {}}, 1, harmless,
+           {group(describe), topic(describe)}),
+      with(OffsetFetchRequest{s.group, {}, {}}, 7, harmless,
+           {group(describe), listed(topic(describe), &Scene::topic)}),
+      with(OffsetFetchRequest{"", {}, {{s.group, {}, -1, wanted}}}, 10, harmless,
+           {group(describe), topic(describe)}),
       with(OffsetFetchRequest{"", {}, {{s.group, {}, -1, {}}}}, 9, harmless,
            {group(describe), listed(topic(describe), &Scene::topic)}),
-      with(OffsetDeleteRequest{s.group, {{s.topic, {{1}}}}}, 0, changes, {group(remove), topic(read)}),
+      with(OffsetDeleteRequest{s.group, {{s.topic, {{1}}}}}, 0, changes,
+           {group(remove), topic(read)}),
   };
 }
 
 std::vector<Case> transaction_cases(const Scene& s) {
   using enum Operation;
   const AddPartitionsToTxnRequest add{
-      {{s.transaction, s.producer, s.epoch, false, {{s.topic, {1}}}}}, s.transaction, s.producer, s.epoch, {{s.topic, {1}}}};
-  const TxnOffsetCommitRequest commit{
-      s.transaction, s.group, s.producer, s.epoch, -1, "", {}, {{s.topic, {{1, 1, -1, {}}}, s.topic_id}}};
+      {{s.transaction, s.producer, s.epoch, false, {{s.topic, {1}}}}},
+      s.transaction,
+      s.producer,
+      s.epoch,
+      {{s.topic, {1}}}};
+  const TxnOffsetCommitRequest commit{s.transaction,
+                                      s.group,
+                                      s.producer,
+                                      s.epoch,
+                                      -1,
+                                      "",
+                                      {},
+                                      {{s.topic, {{1, 1, -1, {}}}, s.topic_id}}};
   return {
       with(InitProducerIdRequest{}, 4, harmless, {either(cluster(idempotent_write), topic(write))}),
       with(InitProducerIdRequest{s.transaction, 3'600'000}, 4, changes, {txn(write)}),
       with(add, 3, changes, {txn(write), topic(write)}),
       with(add, 4, changes, {cluster(cluster_action)}),
-      with(AddOffsetsToTxnRequest{s.transaction, s.producer, s.epoch, s.group}, 3, changes, {txn(write), group(read)}),
+      with(AddOffsetsToTxnRequest{s.transaction, s.producer, s.epoch, s.group}, 3, changes,
+           {txn(write), group(read)}),
       with(commit, 5, changes, {txn(write), group(read), topic(read)}),
       with(commit, 6, changes, {txn(write), group(read), topic(read)}),
       with(EndTxnRequest{s.transaction, s.producer, s.epoch, true}, 3, changes, {txn(write)}),
       with(WriteTxnMarkersRequest{{{s.producer, s.epoch, false, {{s.topic, {0}}}}}}, 1, harmless,
            {either(cluster(alter), cluster(cluster_action))}),
-      with(DescribeTransactionsRequest{{s.transaction}}, 0, harmless, {txn(describe), listed(topic(describe), &Scene::topic)}),
+      with(DescribeTransactionsRequest{{s.transaction}}, 0, harmless,
+           {txn(describe), listed(topic(describe), &Scene::topic)}),
       with(ListTransactionsRequest{}, 1, harmless, {listed(txn(describe), &Scene::transaction)}),
   };
 }
@@ -184,23 +231,30 @@ std::vector<Case> cluster_cases(const Scene& s) {
       with(SaslHandshakeRequest{"PLAIN"}, 1, harmless, {}),
       with(SaslAuthenticateRequest{}, 2, harmless, {}),
       with(DescribeUserScramCredentialsRequest{}, 0, harmless, {cluster(describe)}),
-      with(AlterUserScramCredentialsRequest{{}, {{s.group, 1, 4096, {1}, {2}}}}, 0, changes, {cluster(alter)}),
+      with(AlterUserScramCredentialsRequest{{}, {{s.group, 1, 4096, {1}, {2}}}}, 0, changes,
+           {cluster(alter)}),
       with(DescribeClientQuotasRequest{}, 1, harmless, {cluster(describe_configs)}),
-      with(AlterClientQuotasRequest{{{{{"user", s.group}}, {{"producer_byte_rate", 1000, false}}}}}, 1, changes,
-           {cluster(alter_configs)}),  // Redpanda PR 22520
+      with(AlterClientQuotasRequest{{{{{"user", s.group}}, {{"producer_byte_rate", 1000, false}}}}},
+           1, changes, {cluster(alter_configs)}),  // Redpanda PR 22520
       with(DescribeClusterRequest{}, 2, harmless, {}),
       with(acl::wire_filter<DescribeAclsRequest>({}), 3, harmless, {cluster(describe)}),
-      with(CreateAclsRequest{{{2, s.topic, 3, "User:other", "*", 3, 3}}}, 3, changes, {cluster(alter)}),
-      with(DeleteAclsRequest{{acl::wire_filter<DeleteAclsRequest::Filter>({.principal = "User:other"})}}, 3, changes,
+      with(CreateAclsRequest{{{2, s.topic, 3, "User:other", "*", 3, 3}}}, 3, changes,
            {cluster(alter)}),
-      with(IncrementalAlterConfigsRequest{{{8, "2", {{"isr", 0, "WARN"}}}}}, 1, harmless, {cluster(alter_configs)}),
+      with(DeleteAclsRequest{{acl::wire_filter<DeleteAclsRequest::Filter>(
+               {.principal = "User:other"})}},
+           3, changes, {cluster(alter)}),
+      with(IncrementalAlterConfigsRequest{{{8, "2", {{"isr", 0, "WARN"}}}}}, 1, harmless,
+           {cluster(alter_configs)}),
       with(ListConfigResourcesRequest{}, 1, harmless, {cluster(describe_configs)}),
       with(AlterReplicaLogDirsRequest{{{"d", {{s.topic, {0}}}}}}, 2, harmless, {cluster(alter)}),
       with(DescribeLogDirsRequest{}, 4, harmless, {cluster(describe)}),
-      with(ElectLeadersRequest{ElectionType::preferred, {{{s.topic, {0}}}}}, 0, harmless, {cluster(alter)}),
-      with(AlterPartitionReassignmentsRequest{1000, {{s.topic, {{0, {}}}}}}, 0, harmless, {cluster(alter)}),
+      with(ElectLeadersRequest{ElectionType::preferred, {{{s.topic, {0}}}}}, 0, harmless,
+           {cluster(alter)}),
+      with(AlterPartitionReassignmentsRequest{1000, {{s.topic, {{0, {}}}}}}, 0, harmless,
+           {cluster(alter)}),
       with(ListPartitionReassignmentsRequest{}, 0, harmless, {cluster(describe)}),
-      with(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2, harmless, {cluster(describe)}),
+      with(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2, harmless,
+           {cluster(describe)}),
       with(UpdateFeaturesRequest{1000, {{"no.such", 1}}}, 1, harmless, {cluster(alter)}),
       with(UnregisterBrokerRequest{7}, 0, harmless, {cluster(alter)}),
       with(AddRaftVoterRequest{"another", 1000, 7, {}, {}}, 0, harmless, {cluster(alter)}),
@@ -210,7 +264,8 @@ std::vector<Case> cluster_cases(const Scene& s) {
 
 std::vector<Case> all_cases(const Scene& scene) {
   std::vector<Case> all;
-  for (const auto make : {record_cases, topic_cases, group_cases, transaction_cases, cluster_cases}) {
+  for (const auto make :
+       {record_cases, topic_cases, group_cases, transaction_cases, cluster_cases}) {
     for (Case& one : make(scene)) all.push_back(std::move(one));
   }
   return all;
@@ -224,14 +279,17 @@ std::set<ApiKey> served_by(RawClient& listener) {
 
 std::vector<Right> every_right() {
   std::vector<Right> rights;
-  for (const auto type : {ResourceType::topic, ResourceType::group, ResourceType::cluster, ResourceType::transactional_id}) {
-    for (auto code = static_cast<int>(Operation::read); code <= static_cast<int>(Operation::idempotent_write); ++code)
+  for (const auto type : {ResourceType::topic, ResourceType::group, ResourceType::cluster,
+                          ResourceType::transactional_id}) {
+    for (auto code = static_cast<int>(Operation::read);
+         code <= static_cast<int>(Operation::idempotent_write); ++code)
       rights.emplace_back(type, static_cast<Operation>(code));
   }
   return rights;
 }
 
-/// Tries cases as a client of the broker, or as a broker that forwards them to the controller without a check of its own.
+/// Tries cases as a client of the broker, or as a broker that forwards them to the controller
+/// without a check of its own.
 class RightsTester {
  public:
   RightsTester(Env& env, AclWorld& world, bool in_envelopes)
@@ -267,43 +325,54 @@ class RightsTester {
   void set_scene() {
     for (const std::string& old : {scene_.topic, scene_.new_topic}) delete_topic(admin, old);
     const std::string number = std::to_string(++scenes_);
-    scene_ = {"t" + number + "-", "t" + number + "-old", "t" + number + "-new", "g" + number + "-", "x" + number + "-"};
+    scene_ = {"t" + number + "-", "t" + number + "-old", "t" + number + "-new", "g" + number + "-",
+              "x" + number + "-"};
     create_topic(admin, scene_.topic, 2);
     pass_time(env_, 100ms);
     scene_.topic_id = world_.broker(2).image().topic(scene_.topic)->id;
     produce(admin, scene_.topic, 1, batch_of({"secret"}));
-    admin.call(OffsetCommitRequest{scene_.group, -1, "", {}, -1, {{scene_.topic, {{1, 0, -1, {}}}}}}, 9);
+    admin.call(
+        OffsetCommitRequest{scene_.group, -1, "", {}, -1, {{scene_.topic, {{1, 0, -1, {}}}}}}, 9);
     const auto producer = admin.call(InitProducerIdRequest{scene_.transaction, 3'600'000}, 4);
     scene_.producer = producer.producer_id;
     scene_.epoch = producer.producer_epoch;
-    admin.call(AddPartitionsToTxnRequest{{}, scene_.transaction, scene_.producer, scene_.epoch, {{scene_.topic, {0}}}}, 3);
-    create_acls(admin, {{ResourceType::group, scene_.group, acl::PatternType::literal, "User:other", "*"}});
+    admin.call(
+        AddPartitionsToTxnRequest{
+            {}, scene_.transaction, scene_.producer, scene_.epoch, {{scene_.topic, {0}}}},
+        3);
+    create_acls(
+        admin, {{ResourceType::group, scene_.group, acl::PatternType::literal, "User:other", "*"}});
     cases = all_cases(scene_);
   }
 
   acl::Binding binding_of(const Right& right) {
     const auto [type, operation] = right;
-    acl::Binding binding = allowed(operation, type, type == ResourceType::group ? scene_.group : scene_.transaction);
+    acl::Binding binding =
+        allowed(operation, type, type == ResourceType::group ? scene_.group : scene_.transaction);
     if (type == ResourceType::cluster) binding.name = acl::cluster_name;
     if (type == ResourceType::topic)
-      std::tie(binding.name, binding.pattern_type) = std::pair(scene_.prefix, acl::PatternType::prefixed);
+      std::tie(binding.name, binding.pattern_type) =
+          std::pair(scene_.prefix, acl::PatternType::prefixed);
     binding.host = admin.stream().local().host;
     return binding;
   }
 
-  /// All that a request can change: the metadata, the levels of loggers, and the logs, those of the coordinators among them.
+  /// All that a request can change: the metadata, the levels of loggers, and the logs, those of the
+  /// coordinators among them.
   std::string state() {
     std::string text = std::to_string(world_.broker(1).image().applied());
     for (const auto& [logger, level] : world_.broker(2).loggers().levels()) text += " " + level;
     for (const auto& partition : world_.broker(2).replicas().partitions())
-      text += " " + std::to_string(partition->log_start_offset()) + ".." + std::to_string(partition->log_end_offset());
+      text += " " + std::to_string(partition->log_start_offset()) + ".." +
+              std::to_string(partition->log_end_offset());
     return text;
   }
 
   Slice response_to(const Case& one) {
     if (in_envelopes_) {
       const auto blob = [](Bytes bytes) { return Blob(bytes.begin(), bytes.end()); };
-      const EnvelopeRequest envelope{blob(one.frame.from(frame_length_bytes)), blob(as_bytes("User:ANONYMOUS")),
+      const EnvelopeRequest envelope{blob(one.frame.from(frame_length_bytes)),
+                                     blob(as_bytes("User:ANONYMOUS")),
                                      blob(as_bytes(admin.stream().local().host))};
       return Slice::copy_of(as_text(controller.call(envelope, 0).response_data.value()));
     }
@@ -325,7 +394,9 @@ class RightsTester {
     const std::string response = kind.print(kind.decode(reader, one.version).value(), one.version);
     pass_time(env_, passes ? 100ms : 5ms);
     INFO(response);
-    const auto has = [&](std::string_view text) { return response.find(text) != std::string::npos; };
+    const auto has = [&](std::string_view text) {
+      return response.find(text) != std::string::npos;
+    };
     const bool has_changed = state() != before;
     if (passes || need.hidden != nullptr) {
       CHECK_FALSE(has("AUTHORIZATION_FAILED"));
@@ -351,7 +422,9 @@ class RightsTester {
 
 }  // namespace
 
-TEST_CASE_METHOD(AclWorld, "acls: each API of a broker passes with exactly Kafka's rights, and changes nothing without them") {
+TEST_CASE_METHOD(AclWorld,
+                 "acls: each API of a broker passes with exactly Kafka's rights, and changes "
+                 "nothing without them") {
   as_client([&](Env& env) {
     RightsTester tester(env, *this, /*in_envelopes=*/false);
     for (const ApiKey key : served_by(tester.admin)) {
@@ -367,23 +440,29 @@ TEST_CASE_METHOD(AclWorld, "acls: the controller asks the same rights of each fo
     RightsTester tester(env, *this, /*in_envelopes=*/true);
     const std::set<ApiKey> served = served_by(tester.controller);
     for (std::size_t i = 0; i < tester.cases.size(); ++i) {
-      if (served.contains(tester.cases[i].key) && !tester.cases[i].needs.empty()) tester.try_all_rights(i);
+      if (served.contains(tester.cases[i].key) && !tester.cases[i].needs.empty())
+        tester.try_all_rights(i);
     }
   });
 }
 
-TEST_CASE_METHOD(AclWorld, "acls: no right lets a client send a controller anything but questions") {
+TEST_CASE_METHOD(AclWorld,
+                 "acls: no right lets a client send a controller anything but questions") {
   as_client([&](Env& env) {
     RawClient admin(connect_as_member(env, 2));
     RawClient client(env, controller_address(1));
-    const ErrorCode without = client.call(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2).error_code;
+    const ErrorCode without =
+        client.call(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2).error_code;
     set_acls(admin, {allowed(Operation::all, ResourceType::cluster, "kafka-cluster"),
                      allowed(Operation::all, ResourceType::topic, "*")});
-    const ErrorCode with_all = client.call(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2).error_code;
+    const ErrorCode with_all =
+        client.call(DescribeQuorumRequest{{{"__cluster_metadata", {{0}}}}}, 2).error_code;
     CHECK(without == ErrorCode::cluster_authorization_failed);
     CHECK(with_all == ErrorCode::none);
     for (const ApiKey key : served_by(client)) {
-      if (key == ApiKey::api_versions || key == ApiKey::describe_cluster || key == ApiKey::describe_quorum) continue;
+      if (key == ApiKey::api_versions || key == ApiKey::describe_cluster ||
+          key == ApiKey::describe_quorum)
+        continue;
       if (key == ApiKey::sasl_handshake || key == ApiKey::sasl_authenticate) continue;
       INFO(to_string(key));
       RawClient other(env, controller_address(1));

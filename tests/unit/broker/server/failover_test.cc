@@ -23,8 +23,10 @@ Duration time_to_write_without(ClusterWorld& cluster, std::int32_t lost) {
       [&](Env& env) {
         RawClient any(env, ClusterWorld::address(other_than(lost)));
         const auto writes = [&](std::int32_t partition) {
-          const std::int32_t id =
-              metadata_of(any, {"t"}).topics.at(0).partitions.at(static_cast<std::size_t>(partition)).leader_id;
+          const std::int32_t id = metadata_of(any, {"t"})
+                                      .topics.at(0)
+                                      .partitions.at(static_cast<std::size_t>(partition))
+                                      .leader_id;
           if (id < 0 || id == lost) return false;
           RawClient leader(env, ClusterWorld::address(id));
           return produce(leader, "t", partition, batch_of({"x"})).error_code == ErrorCode::none;
@@ -37,14 +39,17 @@ Duration time_to_write_without(ClusterWorld& cluster, std::int32_t lost) {
   return cluster.world.now() - begin;
 }
 
-/// Pauses one broker after the other, while connections break. Returns: whether the controller has decided anything.
+/// Pauses one broker after the other, while connections break. Returns: whether the controller has
+/// decided anything.
 bool pauses_change_metadata(std::uint64_t seed, Duration shortest, Duration longest) {
   constexpr std::int32_t count = 5;
   ClusterWorld cluster(count, {}, {.seed = seed}, count - brokers);
   cluster.world.run_for(1s);
   const std::int64_t before = cluster.broker(1).image().applied();
   RandomStream random(seed);
-  const auto any_node = [&] { return cluster.node(static_cast<std::int32_t>(random.between(1, count))); };
+  const auto any_node = [&] {
+    return cluster.node(static_cast<std::int32_t>(random.between(1, count)));
+  };
   for (int round = 0; round < 20; ++round) {
     const sim::NodeId paused = any_node();
     const sim::NodeId other = any_node();
@@ -53,7 +58,8 @@ bool pauses_change_metadata(std::uint64_t seed, Duration shortest, Duration long
     cluster.world.run_for(length - 50ms);
     if (other != paused) {
       cluster.world.reset_connections(paused, other);
-      cluster.world.pause(other);  // if it is the controller, it wakes up with the session over and the heartbeat unread
+      // if it is the controller, it wakes up with the session over and the heartbeat unread
+      cluster.world.pause(other);
     }
     cluster.world.run_for(50ms);
     cluster.world.resume(paused);
@@ -64,7 +70,9 @@ bool pauses_change_metadata(std::uint64_t seed, Duration shortest, Duration long
   return cluster.broker(1).image().applied() != before;
 }
 
-TEST_CASE("failover: all partitions take writes within 350 ms of a kill, and within 3 s of a power loss") {
+TEST_CASE(
+    "failover: all partitions take writes within 350 ms of a kill, and within 3 s of a power "
+    "loss") {
   const bool power = GENERATE(false, true);
   const std::int32_t lost = GENERATE(1, 2, 3, 4);  // the controller, other voters, an observer
   const std::uint64_t seed = GENERATE(range(1U, 6U));
@@ -76,7 +84,8 @@ TEST_CASE("failover: all partitions take writes within 350 ms of a kill, and wit
   CHECK(time_to_write_without(cluster, lost) / 1ms < (power ? 3000 : 350));
 }
 
-TEST_CASE("failover: a client that asks just after a kill is told the new leaders, not the dead one") {
+TEST_CASE(
+    "failover: a client that asks just after a kill is told the new leaders, not the dead one") {
   const std::int32_t lost = GENERATE(1, 2, 3);
   ClusterWorld cluster(brokers);
   create_spread_topic(cluster);
@@ -86,11 +95,14 @@ TEST_CASE("failover: a client that asks just after a kill is told the new leader
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(other_than(lost)));
     const protocol::MetadataResponse response = metadata_of(any, {"t"});
-    for (const auto& partition : response.topics.at(0).partitions) CHECK(partition.leader_id != lost);
+    for (const auto& partition : response.topics.at(0).partitions)
+      CHECK(partition.leader_id != lost);
   });
 }
 
-TEST_CASE("failover: no broker is fenced for a pause that is shorter than its session, and one is for a longer pause") {
+TEST_CASE(
+    "failover: no broker is fenced for a pause that is shorter than its session, and one is for a "
+    "longer pause") {
   const Duration session = std::chrono::milliseconds(BrokerConfig().broker_session_timeout_ms);
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
@@ -99,7 +111,9 @@ TEST_CASE("failover: no broker is fenced for a pause that is shorter than its se
   CHECK(pauses_change_metadata(1, session + 500ms, session + 1s));
 }
 
-TEST_CASE("failover: when a whole cluster starts, the first Metadata of a broker names that broker and a controller") {
+TEST_CASE(
+    "failover: when a whole cluster starts, the first Metadata of a broker names that broker and a "
+    "controller") {
   const std::int32_t count = GENERATE(1, brokers);
   ClusterWorld cluster(count);
   for (std::int32_t id = 1; id <= count; ++id) cluster.crash(id);
@@ -107,7 +121,8 @@ TEST_CASE("failover: when a whole cluster starts, the first Metadata of a broker
   cluster.as_client([&](Env& env) {
     std::optional<protocol::MetadataResponse> first;
     while (!first) {
-      Result<std::unique_ptr<Stream>> stream = env.network.connect(ClusterWorld::address(1), env.clock.now() + 10ms);
+      Result<std::unique_ptr<Stream>> stream =
+          env.network.connect(ClusterWorld::address(1), env.clock.now() + 10ms);
       if (stream) first = RawClient(std::move(*stream)).try_call(protocol::MetadataRequest{}, 12);
       static_cast<void>(sleep_until(env.clock.now() + 1ms));
     }
@@ -117,7 +132,9 @@ TEST_CASE("failover: when a whole cluster starts, the first Metadata of a broker
   });
 }
 
-TEST_CASE("failover: a broker that starts never denies a topic, and serves no client until it has heard a controller") {
+TEST_CASE(
+    "failover: a broker that starts never denies a topic, and serves no client until it has heard "
+    "a controller") {
   const bool has_quorum = GENERATE(true, false);
   ClusterWorld cluster(brokers);
   cluster.crash(3);

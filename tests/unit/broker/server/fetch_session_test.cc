@@ -60,7 +60,9 @@ void idle_for(Env& env, Duration time) {
   REQUIRE(slept.has_value());
 }
 
-TEST_CASE("fetch session: a response names only the partitions with news, and a write ends the wait for the others") {
+TEST_CASE(
+    "fetch session: a response names only the partitions with news, and a write ends the wait for "
+    "the others") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient writer(env);
@@ -78,13 +80,15 @@ TEST_CASE("fetch session: a response names only the partitions with news, and a 
     produce(writer, "t", 1, batch_of({"x"}));
     REQUIRE(values_of(session.receive()) == std::vector<std::string>{"x"});
     REQUIRE(env.clock.now() - begin < 100ms);
-    REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});  // the client has not moved on
+    // the client has not moved on
+    REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});
     REQUIRE(reported_in(session.name(1, 1).forget(2).fetch()).empty());
     produce(writer, "t", 2, batch_of({"y"}));
     REQUIRE(reported_in(session.fetch()).empty());
 
     REQUIRE(delete_topic(writer, "t") == ErrorCode::none);
-    for (int i = 0; i < 2; ++i) REQUIRE(reported_in(session.fetch()) == Indexes{0, 1});  // an error is repeated
+    // an error is repeated
+    for (int i = 0; i < 2; ++i) REQUIRE(reported_in(session.fetch()) == Indexes{0, 1});
     REQUIRE(session.forget(0).forget(1).fetch().session_id == 0);
   });
 }
@@ -94,7 +98,8 @@ TEST_CASE("fetch session: a partition that gave records goes after the others") 
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t", 2) == ErrorCode::none);
-    for (const std::int32_t partition : {0, 1}) produce(client, "t", partition, batch_of({std::to_string(partition)}));
+    for (const std::int32_t partition : {0, 1})
+      produce(client, "t", partition, batch_of({std::to_string(partition)}));
     SessionClient session{client};
     session.name(0, 0).name(1, 0).next.max_bytes = 1;
     for (const std::string value : {"0", "1", "0"}) {
@@ -104,7 +109,9 @@ TEST_CASE("fetch session: a partition that gave records goes after the others") 
   });
 }
 
-TEST_CASE("fetch session: wrong ids, epochs and namings get their errors, and a closed session ends the request that waits") {
+TEST_CASE(
+    "fetch session: wrong ids, epochs and namings get their errors, and a closed session ends the "
+    "request that waits") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient reader(env);
@@ -130,7 +137,9 @@ TEST_CASE("fetch session: wrong ids, epochs and namings get their errors, and a 
   });
 }
 
-TEST_CASE("fetch session: a full cache serves without a session, until one has been idle for two minutes") {
+TEST_CASE(
+    "fetch session: a full cache serves without a session, until one has been idle for two "
+    "minutes") {
   BrokerConfig config = test_config();
   config.max_incremental_fetch_session_cache_slots = 1;
   BrokerWorld broker(config);
@@ -164,7 +173,9 @@ TEST_CASE("fetch session: a session cannot grow beyond what one request may name
   });
 }
 
-TEST_CASE("fetch session: whatever happens, its responses add up to those of requests that name everything") {
+TEST_CASE(
+    "fetch session: whatever happens, its responses add up to those of requests that name "
+    "everything") {
   constexpr std::int32_t partitions = 4;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
@@ -176,10 +187,14 @@ TEST_CASE("fetch session: whatever happens, its responses add up to those of req
     std::map<std::int32_t, FetchResponse::Topic::Partition> known;
     for (int step = 0; step < 500; ++step) {
       const auto partition = static_cast<std::int32_t>(random.below(partitions));
-      const std::int64_t end = std::max<std::int64_t>(list_offset(client, "t", latest, -1, 8, partition).offset, 0);
+      const std::int64_t end =
+          std::max<std::int64_t>(list_offset(client, "t", latest, -1, 8, partition).offset, 0);
       const std::uint64_t action = offsets.empty() ? 0 : random.below(20);
       if (action < 10) {
-        offsets[partition] = action == 9 ? static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(end + 2))) : end;
+        offsets[partition] =
+            action == 9
+                ? static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(end + 2)))
+                : end;
         session.name(partition, offsets[partition]);
       } else if (action < 15) {
         produce(client, "t", partition, batch_of({std::to_string(step)}));
@@ -210,7 +225,9 @@ TEST_CASE("fetch session: whatever happens, its responses add up to those of req
   });
 }
 
-TEST_CASE("fetch session: a partition that is not named again keeps its leader epoch, and is fenced (KAFKA-9338)") {
+TEST_CASE(
+    "fetch session: a partition that is not named again keeps its leader epoch, and is fenced "
+    "(KAFKA-9338)") {
   ClusterWorld cluster(brokers);
   std::int32_t leader_id = 0;
   FetchRequest in_session;
@@ -235,7 +252,8 @@ TEST_CASE("fetch session: a partition that is not named again keeps its leader e
   });
 }
 
-/// A cluster with topic "t", which has one record that all replicas have had for longer than the lag time.
+/// A cluster with topic "t", which has one record that all replicas have had for longer than the
+/// lag time.
 struct RestingCluster {
   RestingCluster() {
     cluster.as_client([&](Env& env) {
@@ -247,17 +265,24 @@ struct RestingCluster {
       idle_for(env, 2 * quiet);
     });
   }
-  const replication::Leader& rules() { return *cluster.broker(leader_id).replicas().partition("t", 0).value()->leading(); }
+  const replication::Leader& rules() {
+    return *cluster.broker(leader_id).replicas().partition("t", 0).value()->leading();
+  }
 
-  ClusterWorld cluster{brokers, [](BrokerConfig& config) { config.replica_lag_time_max_ms = 3'000; }};
+  ClusterWorld cluster{brokers,
+                       [](BrokerConfig& config) { config.replica_lag_time_max_ms = 3'000; }};
   std::int32_t leader_id = 0;
 };
 
-TEST_CASE("fetch session: the followers of an idle partition are not read for, and stay in sync at the next write") {
+TEST_CASE(
+    "fetch session: the followers of an idle partition are not read for, and stay in sync at the "
+    "next write") {
   RestingCluster resting;
   const std::int32_t partition_epoch = resting.rules().isr().committed().partition_epoch;
   resting.cluster.as_client([&](Env& env) {
-    const auto caught_up_at = [&] { return resting.rules().followers().at(other_than(resting.leader_id)).caught_up_at(); };
+    const auto caught_up_at = [&] {
+      return resting.rules().followers().at(other_than(resting.leader_id)).caught_up_at();
+    };
     const std::optional<Time> before = caught_up_at();
     idle_for(env, quiet);
     REQUIRE(caught_up_at() == before);
@@ -270,7 +295,8 @@ TEST_CASE("fetch session: the followers of an idle partition are not read for, a
   REQUIRE(resting.rules().isr().committed().partition_epoch == partition_epoch);
 }
 
-TEST_CASE("fetch session: a follower's session corrects the position that a delayed fetch has left") {
+TEST_CASE(
+    "fetch session: a follower's session corrects the position that a delayed fetch has left") {
   RestingCluster resting;
   const std::int32_t follower = other_than(resting.leader_id);
   resting.cluster.as_client([&](Env& env) {
@@ -283,7 +309,9 @@ TEST_CASE("fetch session: a follower's session corrects the position that a dela
   REQUIRE(resting.rules().followers().at(follower).log_end() == 1);
 }
 
-TEST_CASE("fetch session: a request that does not name a partition acknowledges nothing, and consumers cannot send it") {
+TEST_CASE(
+    "fetch session: a request that does not name a partition acknowledges nothing, and consumers "
+    "cannot send it") {
   RestingCluster resting;
   const std::int32_t follower = other_than(resting.leader_id);
   resting.cluster.crash(follower);
@@ -300,7 +328,8 @@ TEST_CASE("fetch session: a request that does not name a partition acknowledges 
 
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
     idle_for(env, 100ms);
-    for (int i = 0; i < 2; ++i) REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});
+    for (int i = 0; i < 2; ++i)
+      REQUIRE(values_of(session.fetch()) == std::vector<std::string>{"x"});
     REQUIRE(resting.rules().high_watermark() == 1);
     REQUIRE(only(session.name(0, 2).fetch()).high_watermark == 2);
   });

@@ -19,7 +19,8 @@ TEST_CASE("fetch: a long poll returns when data arrives, not before and not much
     reader.send(fetch_request("t", 0, 0, {.max_wait_ms = 10'000}), fetch_by_name);
     REQUIRE(sleep_until(begin + 3s).has_value());
     REQUIRE(produce(writer, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
-    REQUIRE(values_of(reader.receive<protocol::FetchResponse>(fetch_by_name)) == std::vector<std::string>{"x"});
+    REQUIRE(values_of(reader.receive<protocol::FetchResponse>(fetch_by_name)) ==
+            std::vector<std::string>{"x"});
     REQUIRE(env.clock.now() - begin >= 3s);
     REQUIRE(env.clock.now() - begin < 3s + 100ms);
   });
@@ -31,7 +32,8 @@ TEST_CASE("fetch: without data a long poll returns empty after max_wait") {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     const Time begin = env.clock.now();
-    REQUIRE(values_of(client.call(fetch_request("t", 0, 0, {.max_wait_ms = 700}), fetch_by_name)).empty());
+    REQUIRE(values_of(client.call(fetch_request("t", 0, 0, {.max_wait_ms = 700}), fetch_by_name))
+                .empty());
     REQUIRE(env.clock.now() - begin >= 700ms);
     REQUIRE(env.clock.now() - begin < 800ms);
   });
@@ -44,7 +46,8 @@ TEST_CASE("fetch: min_bytes are waited for, and never more than max_bytes of the
     RawClient writer(env);
     REQUIRE(create_topic(writer, "t") == ErrorCode::none);
     const Time begin = env.clock.now();
-    reader.send(fetch_request("t", 0, 0, {.max_wait_ms = 10'000, .min_bytes = 2000}), fetch_by_name);
+    reader.send(fetch_request("t", 0, 0, {.max_wait_ms = 10'000, .min_bytes = 2000}),
+                fetch_by_name);
     REQUIRE(produce(writer, "t", 0, batch_of({big('a')})).error_code == ErrorCode::none);
     REQUIRE(sleep_until(begin + 2s).has_value());
     REQUIRE(produce(writer, "t", 0, batch_of({big('b')})).error_code == ErrorCode::none);
@@ -53,7 +56,9 @@ TEST_CASE("fetch: min_bytes are waited for, and never more than max_bytes of the
     REQUIRE(env.clock.now() - begin < 3s);
 
     const Time again = env.clock.now();
-    reader.call(fetch_request("t", 0, 0, {.max_wait_ms = 10'000, .min_bytes = 1 << 20, .max_bytes = 1500}), fetch_by_name);
+    reader.call(
+        fetch_request("t", 0, 0, {.max_wait_ms = 10'000, .min_bytes = 1 << 20, .max_bytes = 1500}),
+        fetch_by_name);
     REQUIRE(env.clock.now() - again < 1s);
   });
 }
@@ -67,7 +72,8 @@ TEST_CASE("fetch: partition_max_bytes and max_bytes end a response at a whole ba
       REQUIRE(produce(client, "t", 0, batch_of({big(letter)})).error_code == ErrorCode::none);
       REQUIRE(produce(client, "t", 1, batch_of({big(letter)})).error_code == ErrorCode::none);
     }
-    const auto two = client.call(fetch_request("t", 0, 0, {.partition_max_bytes = 2500}), fetch_by_name);
+    const auto two =
+        client.call(fetch_request("t", 0, 0, {.partition_max_bytes = 2500}), fetch_by_name);
     REQUIRE(values_of(two) == std::vector<std::string>{big('a'), big('b')});
     protocol::FetchRequest both = fetch_request("t", 0, 0, {.max_bytes = 4500});
     both.topics[0].partitions.push_back(at_offset(1, 0));
@@ -77,7 +83,9 @@ TEST_CASE("fetch: partition_max_bytes and max_bytes end a response at a whole ba
   });
 }
 
-TEST_CASE("fetch: a first batch above all limits is returned, of the first partition that has one and only there") {
+TEST_CASE(
+    "fetch: a first batch above all limits is returned, of the first partition that has one and "
+    "only there") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -97,7 +105,9 @@ TEST_CASE("fetch: a first batch above all limits is returned, of the first parti
   });
 }
 
-TEST_CASE("fetch: no partition is served after one whose next batch does not fit, so that this one can come first next time") {
+TEST_CASE(
+    "fetch: no partition is served after one whose next batch does not fit, so that this one can "
+    "come first next time") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -110,7 +120,8 @@ TEST_CASE("fetch: no partition is served after one whose next batch does not fit
     const auto served = [&](const std::vector<std::int32_t>& order) {
       protocol::FetchRequest request = fetch_request("t", 0, 0, small);
       request.topics[0].partitions.clear();
-      for (const std::int32_t partition : order) request.topics[0].partitions.push_back(at_offset(partition, 0, small));
+      for (const std::int32_t partition : order)
+        request.topics[0].partitions.push_back(at_offset(partition, 0, small));
       std::vector<std::int32_t> found;
       const protocol::FetchResponse response = client.call(request, fetch_by_name);
       for (const auto& reply : response.responses.at(0).partitions) {
@@ -130,11 +141,13 @@ TEST_CASE("fetch: an offset inside a batch gets the whole batch") {
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     REQUIRE(produce(client, "t", 0, batch_of({"a", "b", "c"})).error_code == ErrorCode::none);
     REQUIRE(produce(client, "t", 0, batch_of({"d"})).error_code == ErrorCode::none);
-    REQUIRE(values_of(client.call(fetch_request("t", 0, 2), fetch_by_name)) == std::vector<std::string>{"a", "b", "c", "d"});
+    REQUIRE(values_of(client.call(fetch_request("t", 0, 2), fetch_by_name)) ==
+            std::vector<std::string>{"a", "b", "c", "d"});
   });
 }
 
-TEST_CASE("fetch: above the watermark and up to the log end there is nothing yet, which is no error") {
+TEST_CASE(
+    "fetch: above the watermark and up to the log end there is nothing yet, which is no error") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient writer(env);
@@ -149,7 +162,8 @@ TEST_CASE("fetch: above the watermark and up to the log end there is nothing yet
       REQUIRE(response.high_watermark == 0);
       REQUIRE(response.records.empty());
     }
-    REQUIRE(only(reader.call(fetch_request("t", 0, 4), fetch_by_name)).error_code == ErrorCode::offset_out_of_range);
+    REQUIRE(only(reader.call(fetch_request("t", 0, 4), fetch_by_name)).error_code ==
+            ErrorCode::offset_out_of_range);
   });
 }
 
@@ -162,7 +176,8 @@ TEST_CASE("fetch: an offset that is not in the log is refused at once, at either
     REQUIRE(delete_records(client, "t", 2).low_watermark == 2);
     for (const std::int64_t offset : {-1, 1, 4}) {
       const Time begin = env.clock.now();
-      const auto response = only(client.call(fetch_request("t", 0, offset, {.max_wait_ms = 10'000}), fetch_by_name));
+      const auto response =
+          only(client.call(fetch_request("t", 0, offset, {.max_wait_ms = 10'000}), fetch_by_name));
       REQUIRE(response.error_code == ErrorCode::offset_out_of_range);
       REQUIRE(response.high_watermark == -1);
       REQUIRE(env.clock.now() - begin < 1s);
@@ -198,7 +213,8 @@ TEST_CASE("fetch: deleting the topic ends a long poll on it") {
     reader.send(fetch_request("t", 0, 0, {.max_wait_ms = 600'000}), fetch_by_name);
     REQUIRE(sleep_until(begin + 1s).has_value());
     REQUIRE(delete_topic(admin, "t") == ErrorCode::none);
-    REQUIRE(only(reader.receive<protocol::FetchResponse>(fetch_by_name)).error_code == ErrorCode::not_leader_or_follower);
+    REQUIRE(only(reader.receive<protocol::FetchResponse>(fetch_by_name)).error_code ==
+            ErrorCode::not_leader_or_follower);
     REQUIRE(env.clock.now() - begin < 2s);
   });
 }
@@ -216,7 +232,9 @@ TEST_CASE("fetch: a request without partitions gets its response at once") {
   });
 }
 
-TEST_CASE("fetch: a consumer that does not read its response cannot keep the memory from others for longer than some seconds") {
+TEST_CASE(
+    "fetch: a consumer that does not read its response cannot keep the memory from others for "
+    "longer than some seconds") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -227,7 +245,8 @@ TEST_CASE("fetch: a consumer that does not read its response cannot keep the mem
   broker.as_client([&](Env& env) {
     RawClient slow(env);
     REQUIRE(create_topic(slow, "t") == ErrorCode::none);
-    REQUIRE(produce(slow, "t", 0, batch_of({std::string(900'000, 'x')})).error_code == ErrorCode::none);
+    REQUIRE(produce(slow, "t", 0, batch_of({std::string(900'000, 'x')})).error_code ==
+            ErrorCode::none);
     const Time begin = env.clock.now();
     slow.send(fetch_request("t", 0, 0, all), fetch_by_name);
     // No other client needs the memory: this one may take its time.
@@ -240,7 +259,9 @@ TEST_CASE("fetch: a consumer that does not read its response cannot keep the mem
   });
 }
 
-TEST_CASE("fetch: requests after a fetch do not hold their memory for as long as the fetch asks to wait") {
+TEST_CASE(
+    "fetch: requests after a fetch do not hold their memory for as long as the fetch asks to "
+    "wait") {
   BrokerConfig config = test_config();
   config.socket_request_max_bytes = 1'100'000;
   config.topic_defaults.max_message_bytes = 1'000'000;
@@ -250,23 +271,30 @@ TEST_CASE("fetch: requests after a fetch do not hold their memory for as long as
     RawClient greedy(env);
     REQUIRE(create_topic(greedy, "t") == ErrorCode::none);
     greedy.send(fetch_request("t", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name);
-    for (int i = 0; i < 2; ++i) greedy.send(produce_request("none", 0, batch_of({std::string(900'000, 'x')})), newest_produce);
+    for (int i = 0; i < 2; ++i)
+      greedy.send(produce_request("none", 0, batch_of({std::string(900'000, 'x')})),
+                  newest_produce);
     const Time begin = env.clock.now();
     RawClient other(env);
-    REQUIRE(produce(other, "t", 0, batch_of({std::string(900'000, 'y')})).error_code == ErrorCode::none);
+    REQUIRE(produce(other, "t", 0, batch_of({std::string(900'000, 'y')})).error_code ==
+            ErrorCode::none);
     REQUIRE(env.clock.now() - begin < 15s);
   });
 }
 
-TEST_CASE("fetch: a consumer that reads slowly has its response whole while no other client waits for the memory") {
+TEST_CASE(
+    "fetch: a consumer that reads slowly has its response whole while no other client waits for "
+    "the memory") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
-    REQUIRE(produce(client, "t", 0, batch_of({std::string(100'000, 'x')})).error_code == ErrorCode::none);
+    REQUIRE(produce(client, "t", 0, batch_of({std::string(100'000, 'x')})).error_code ==
+            ErrorCode::none);
     client.send(fetch_request("t", 0, 0), fetch_by_name);
     REQUIRE(sleep_until(env.clock.now() + 60s).has_value());
-    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)).at(0).size() == 100'000);
+    REQUIRE(values_of(client.receive<protocol::FetchResponse>(fetch_by_name)).at(0).size() ==
+            100'000);
   });
 }
 

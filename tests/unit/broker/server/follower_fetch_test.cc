@@ -8,7 +8,8 @@ namespace {
 
 void in_racks(BrokerConfig& config) { config.rack = "rack-" + std::to_string(config.node_id); }
 
-TEST_CASE("cluster: a consumer is sent to the replica in its rack, and finds there what is committed") {
+TEST_CASE(
+    "cluster: a consumer is sent to the replica in its rack, and finds there what is committed") {
   ClusterWorld cluster(brokers, in_racks);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -27,7 +28,8 @@ TEST_CASE("cluster: a consumer is sent to the replica in its rack, and finds the
     REQUIRE(env.clock.now() - begin < 1s);
     RawClient replica(env, ClusterWorld::address(near));
     REQUIRE(values_of(replica.call(request, fetch_by_name)) == std::vector<std::string>{"x"});
-    REQUIRE(only(replica.call(fetch_request("t", 0, 0), fetch_by_name)).preferred_read_replica == -1);
+    REQUIRE(only(replica.call(fetch_request("t", 0, 0), fetch_by_name)).preferred_read_replica ==
+            -1);
 
     request.rack_id = "rack-" + std::to_string(leader_id);
     REQUIRE(values_of(leader.call(request, fetch_by_name)) == std::vector<std::string>{"x"});
@@ -36,7 +38,9 @@ TEST_CASE("cluster: a consumer is sent to the replica in its rack, and finds the
   });
 }
 
-TEST_CASE("cluster: followers wait for records and for the watermark with one fetch, and have both at once when they come") {
+TEST_CASE(
+    "cluster: followers wait for records and for the watermark with one fetch, and have both at "
+    "once when they come") {
   ClusterWorld cluster(brokers, in_racks);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -44,7 +48,8 @@ TEST_CASE("cluster: followers wait for records and for the watermark with one fe
     const std::int32_t leader_id = partition_of(any, "t").leader_id;
     RawClient leader(env, ClusterWorld::address(leader_id));
     produce_to_leader(env, leader, "t", "first");
-    // Much shorter than replica.fetch.wait.max.ms, which is what a follower waits for if nothing comes.
+    // Much shorter than replica.fetch.wait.max.ms, which is what a follower waits for if nothing
+    // comes.
     constexpr Duration soon = 100ms;
     RawClient replica(env, ClusterWorld::address(other_than(leader_id)));
     for (std::int64_t offset = 1; offset <= 5; ++offset) {
@@ -53,7 +58,8 @@ TEST_CASE("cluster: followers wait for records and for the watermark with one fe
       const Time begin = env.clock.now();
       REQUIRE(produce(leader, "t", 0, batch_of({"x"})).base_offset == offset);
       REQUIRE(env.clock.now() - begin < soon);
-      REQUIRE(values_of(replica.receive<protocol::FetchResponse>(fetch_by_name)) == std::vector<std::string>{"x"});
+      REQUIRE(values_of(replica.receive<protocol::FetchResponse>(fetch_by_name)) ==
+              std::vector<std::string>{"x"});
       REQUIRE(env.clock.now() - begin < soon);
     }
   });
@@ -86,13 +92,17 @@ Understudy stop_a_follower(ClusterWorld& cluster) {
   return understudy;
 }
 
-TEST_CASE("cluster: the watermark alone waits a little for records to go with, and goes without them if none come") {
+TEST_CASE(
+    "cluster: the watermark alone waits a little for records to go with, and goes without them if "
+    "none come") {
   ClusterWorld cluster(brokers, in_racks);
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
     RawClient leader(env, ClusterWorld::address(understudy.leader_id));
     RawClient replica(ClusterWorld::connect_as_member(env, understudy.leader_id));
-    const auto fetch_from = [&](std::int64_t offset) { return understudy.fetch_from(offset, 10'000); };
+    const auto fetch_from = [&](std::int64_t offset) {
+      return understudy.fetch_from(offset, 10'000);
+    };
     // It is in sync still, and what is produced is committed as soon as it says that it has it.
     REQUIRE(produce(leader, "t", 0, batch_of({"x"}), 1).error_code == ErrorCode::none);
     REQUIRE(values_of(replica.call(fetch_from(1), fetch_by_name)) == std::vector<std::string>{"x"});
@@ -130,7 +140,8 @@ TEST_CASE("cluster: the watermark alone waits a little for records to go with, a
 }
 
 TEST_CASE(
-    "cluster: a follower to which no consumer is sent hears of the watermark when its wait ends, and of a log start at once") {
+    "cluster: a follower to which no consumer is sent hears of the watermark when its wait ends, "
+    "and of a log start at once") {
   ClusterWorld cluster(brokers);
   const Understudy understudy = stop_a_follower(cluster);
   cluster.as_client([&](Env& env) {
@@ -162,7 +173,8 @@ TEST_CASE("cluster: leader and followers sync a record side by side, not one aft
     REQUIRE(create_replicated(any, "t") == ErrorCode::none);
     RawClient leader(env, ClusterWorld::address(partition_of(any, "t").leader_id));
     produce_to_leader(env, leader, "t", "first");
-    for (std::int32_t id = 1; id <= brokers; ++id) cluster.world.disk(cluster.node(id)).sync_time = {200ms, 0ms, 200ms};
+    for (std::int32_t id = 1; id <= brokers; ++id)
+      cluster.world.disk(cluster.node(id)).sync_time = {200ms, 0ms, 200ms};
     REQUIRE(sleep_until(env.clock.now() + quiet).has_value());
     const Time begin = env.clock.now();
     REQUIRE(produce(leader, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
@@ -171,11 +183,14 @@ TEST_CASE("cluster: leader and followers sync a record side by side, not one aft
   });
 }
 
-TEST_CASE("cluster: producers that fill all memory for requests do not keep out the fetches that they wait for") {
+TEST_CASE(
+    "cluster: producers that fill all memory for requests do not keep out the fetches that they "
+    "wait for") {
   constexpr std::size_t value_bytes = 1'200'000;
   constexpr int producers = 20;
   ClusterWorld cluster(brokers, [](BrokerConfig& config) {
-    config.topic_defaults.max_message_bytes = config.socket_request_max_bytes = config.fetch_max_bytes = 2'100'000;
+    config.topic_defaults.max_message_bytes = config.socket_request_max_bytes =
+        config.fetch_max_bytes = 2'100'000;
     config.queued_max_request_bytes = 2 * config.socket_request_max_bytes;
   });
   cluster.as_client([&](Env& env) {
@@ -191,7 +206,8 @@ TEST_CASE("cluster: producers that fill all memory for requests do not keep out 
       group.spawn("producer", [&] {
         RawClient client(env, leader);
         static_cast<void>(metadata_of(client, {"t"}));
-        done += produce(client, "t", 0, batch_of({std::string(value_bytes, 'x')})).error_code == ErrorCode::none;
+        done += produce(client, "t", 0, batch_of({std::string(value_bytes, 'x')})).error_code ==
+                ErrorCode::none;
       });
     }
     group.join();

@@ -21,7 +21,8 @@ struct SmallBroker : BrokerWorld {
 
 Slice filling() {
   protocol::BatchBuilder builder({});
-  builder.append(1'700'000'000'000, Slice::copy_of("key"), Slice::copy_of(std::string(filling_bytes, 'x')), {});
+  builder.append(1'700'000'000'000, Slice::copy_of("key"),
+                 Slice::copy_of(std::string(filling_bytes, 'x')), {});
   return std::move(builder).build().value();
 }
 
@@ -40,7 +41,9 @@ std::int64_t fill_up(RawClient& client, const std::string& topic) {
 }
 
 /// Another program takes all that is free.
-void take_the_rest(sim::World& world, sim::NodeId node) { world.disk(node).capacity_bytes = world.disk_used_bytes(node); }
+void take_the_rest(sim::World& world, sim::NodeId node) {
+  world.disk(node).capacity_bytes = world.disk_used_bytes(node);
+}
 
 ErrorCode commit_as_new_group(Env& env, RawClient& client) {
   client.call(protocol::FindCoordinatorRequest{"g", 0, {}}, 3);
@@ -66,7 +69,9 @@ TEST_CASE("full disk: the reserve follows the size of the disk, unless it is sta
   CHECK(numbers(100'000'000, 1000) == Numbers{1000, 1000, 500'000});
 }
 
-TEST_CASE("full disk: records are refused, reads and a new group go on, and each way to free space lets writes resume") {
+TEST_CASE(
+    "full disk: records are refused, reads and a new group go on, and each way to free space lets "
+    "writes resume") {
   const std::string way = GENERATE("topic", "records", "retention", "compaction");
   CAPTURE(way);
   SmallBroker broker;
@@ -80,26 +85,34 @@ TEST_CASE("full disk: records are refused, reads and a new group go on, and each
     const std::int64_t taken = fill_up(client, "t");
     CHECK(static_cast<std::uint64_t>(taken) * filling_bytes > small_disk_bytes * 3 / 4);
     pass_time(env, 5s);
-    CHECK(produce(client, "other", 0, batch_of({"x"})).error_code == ErrorCode::kafka_storage_error);
+    CHECK(produce(client, "other", 0, batch_of({"x"})).error_code ==
+          ErrorCode::kafka_storage_error);
     CHECK(values_of(client.call(fetch_request("t", 0, taken - 1), fetch_by_name)).size() == 1);
     CHECK(commit_as_new_group(env, client) == ErrorCode::none);
     if (way == "topic") REQUIRE(delete_topic(client, "t") == ErrorCode::none);
-    if (way == "records") REQUIRE(delete_records(client, "t", taken / 2).error_code == ErrorCode::none);
-    if (way == "retention") REQUIRE(set_config(client, "t", "retention.bytes", "100000") == ErrorCode::none);
-    if (way == "compaction") REQUIRE(set_config(client, "t", "cleanup.policy", "compact") == ErrorCode::none);
+    if (way == "records")
+      REQUIRE(delete_records(client, "t", taken / 2).error_code == ErrorCode::none);
+    if (way == "retention")
+      REQUIRE(set_config(client, "t", "retention.bytes", "100000") == ErrorCode::none);
+    if (way == "compaction")
+      REQUIRE(set_config(client, "t", "cleanup.policy", "compact") == ErrorCode::none);
     pass_time(env, way == "compaction" ? 16s : 3s);
     CHECK(produce(client, "other", 0, batch_of({"x"})).error_code == ErrorCode::none);
   });
   CHECK(lines == std::vector{&trace_disk_full, &trace_disk_has_space});
 }
 
-TEST_CASE("full disk: the only segment of a log is given up when all its records are deleted, or compacted") {
+TEST_CASE(
+    "full disk: the only segment of a log is given up when all its records are deleted, or "
+    "compacted") {
   const bool compacts = GENERATE(false, true);
   SmallBroker broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
-    REQUIRE(create_topic(client, "t", 1, {{"cleanup.policy", compacts ? "compact" : "delete"}}) == ErrorCode::none);
-    for (int i = 0; i < 5; ++i) REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
+    REQUIRE(create_topic(client, "t", 1, {{"cleanup.policy", compacts ? "compact" : "delete"}}) ==
+            ErrorCode::none);
+    for (int i = 0; i < 5; ++i)
+      REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
     const std::uint64_t used = broker.world.disk_used_bytes(broker.broker);
     broker.world.disk(broker.broker).capacity_bytes = used + 3 * filling_bytes;
     if (!compacts) REQUIRE(delete_records(client, "t", 5).error_code == ErrorCode::none);
@@ -108,14 +121,17 @@ TEST_CASE("full disk: the only segment of a log is given up when all its records
   });
 }
 
-TEST_CASE("full disk: a broker whose disk another program has filled starts again and again, and deletes a topic") {
+TEST_CASE(
+    "full disk: a broker whose disk another program has filled starts again and again, and deletes "
+    "a topic") {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     CAPTURE(seed);
     SmallBroker broker(seed);
     broker.as_client([&](Env& env) {
       RawClient client(env);
       REQUIRE(create_topic(client, "t") == ErrorCode::none);
-      for (int i = 0; i < 40; ++i) REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
+      for (int i = 0; i < 40; ++i)
+        REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
     });
     take_the_rest(broker.world, broker.broker);
     REQUIRE(broker.stop().has_value());
@@ -124,7 +140,8 @@ TEST_CASE("full disk: a broker whose disk another program has filled starts agai
       take_the_rest(broker.world, broker.broker);
       broker.start();
     }
-    // The volume has shrunk, and so does the reserve's file. The other program takes what that frees.
+    // The volume has shrunk, and so does the reserve's file. The other program takes what that
+    // frees.
     broker.world.run_for(2s);
     take_the_rest(broker.world, broker.broker);
     broker.world.run_for(2s);
@@ -150,10 +167,12 @@ TEST_CASE("full disk: the reserve's file follows a lower setting") {
   broker.config().disk_reserve_bytes = setting;
   broker.crash_and_restart();
   broker.world.run_for(2s);
-  CHECK(std::abs(static_cast<std::int64_t>(broker.world.disk_used_bytes(broker.broker)) - setting) < 5000);
+  CHECK(std::abs(static_cast<std::int64_t>(broker.world.disk_used_bytes(broker.broker)) - setting) <
+        5000);
 }
 
-TEST_CASE("full disk: without a reserve a broker that starts waits for space, or for the order to stop") {
+TEST_CASE(
+    "full disk: without a reserve a broker that starts waits for space, or for the order to stop") {
   BrokerWorld broker;
   broker.world.crash(broker.broker);
   take_the_rest(broker.world, broker.broker);
@@ -172,7 +191,9 @@ TEST_CASE("full disk: without a reserve a broker that starts waits for space, or
   });
 }
 
-TEST_CASE("full disk: a follower stops short of its reserve while its leader goes on, and follows a deletion") {
+TEST_CASE(
+    "full disk: a follower stops short of its reserve while its leader goes on, and follows a "
+    "deletion") {
   const auto edit = [](BrokerConfig& config) {
     config.replica_lag_time_max_ms = 1000;
     config.default_replication_factor = 3;
@@ -192,9 +213,12 @@ TEST_CASE("full disk: a follower stops short of its reserve while its leader goe
   cluster.world.disk(follower).capacity_bytes = half;
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(leader));
-    const auto in_sync = [&] { return metadata_of(client, {"t"}).topics.at(0).partitions.at(0).isr_nodes.size(); };
+    const auto in_sync = [&] {
+      return metadata_of(client, {"t"}).topics.at(0).partitions.at(0).isr_nodes.size();
+    };
     pass_time(env, 2s);
-    for (int i = 0; i < 60; ++i) REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
+    for (int i = 0; i < 60; ++i)
+      REQUIRE(produce(client, "t", 0, filling()).error_code == ErrorCode::none);
     CHECK(in_sync() == 2);
     CHECK(cluster.world.disk_used_bytes(follower) < half - 3 * filling_bytes);
     // The new start lies inside the follower's log, which is still behind.

@@ -18,9 +18,12 @@ struct GroupWorld : BrokerWorld {
     world.run_for(1s);
   }
 
-  static protocol::JoinGroupRequest join() { return {"g", 30'000, 60'000, "", {}, "any", {{"p", {1}}}, {}}; }
+  static protocol::JoinGroupRequest join() {
+    return {"g", 30'000, 60'000, "", {}, "any", {{"p", {1}}}, {}};
+  }
   static ErrorCode commit(RawClient& client, const std::string& group) {
-    return client.call(protocol::OffsetCommitRequest{group, -1, "", {}, -1, {{"t", {{0, 5, -1, {}}}}}}, 9)
+    return client
+        .call(protocol::OffsetCommitRequest{group, -1, "", {}, -1, {{"t", {{0, 5, -1, {}}}}}}, 9)
         .topics.at(0)
         .partitions.at(0)
         .error_code;
@@ -29,7 +32,9 @@ struct GroupWorld : BrokerWorld {
 
 }  // namespace
 
-TEST_CASE_METHOD(GroupWorld, "groups: while a coordinator loads, heartbeats pass and each version of OffsetFetch says so") {
+TEST_CASE_METHOD(
+    GroupWorld,
+    "groups: while a coordinator loads, heartbeats pass and each version of OffsetFetch says so") {
   std::string member;
   as_client([&](Env& env) {
     RawClient client(env);
@@ -42,8 +47,10 @@ TEST_CASE_METHOD(GroupWorld, "groups: while a coordinator loads, heartbeats pass
     auto stream = env.network.connect(broker_address, no_deadline);
     while (!stream) stream = env.network.connect(broker_address, no_deadline);
     RawClient client(std::move(*stream));
-    const protocol::OffsetFetchRequest fetch{"g", std::vector<protocol::OffsetFetchRequest::Topic>{{"t", {0}}}, {}};
-    while (client.call(fetch, 7).error_code == ErrorCode::not_coordinator) continue;  // until the broker leads again
+    const protocol::OffsetFetchRequest fetch{
+        "g", std::vector<protocol::OffsetFetchRequest::Topic>{{"t", {0}}}, {}};
+    // until the broker leads again
+    while (client.call(fetch, 7).error_code == ErrorCode::not_coordinator) continue;
     client.send(protocol::HeartbeatRequest{"g", 1, member, {}}, 4);
     client.send(fetch, 1);
     client.send(fetch, 7);
@@ -69,17 +76,21 @@ TEST_CASE_METHOD(GroupWorld, "groups: a JoinGroup that waits does not hold a sto
   CHECK((error == ErrorCode::not_coordinator || error == ErrorCode::coordinator_not_available));
 }
 
-TEST_CASE_METHOD(GroupWorld, "groups: requests about many groups list each group once, with its own error") {
+TEST_CASE_METHOD(GroupWorld,
+                 "groups: requests about many groups list each group once, with its own error") {
   as_client([](Env& env) {
     RawClient client(env);
-    const std::vector committed{commit(client, "a"), commit(client, "b"), commit(client, std::string(40'000, 'x'))};
+    const std::vector committed{commit(client, "a"), commit(client, "b"),
+                                commit(client, std::string(40'000, 'x'))};
     CHECK(committed == std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_group_id});
-    const auto described = client.call(protocol::DescribeGroupsRequest{{"a", "b", "a", "c"}}, 6).groups;
+    const auto described =
+        client.call(protocol::DescribeGroupsRequest{{"a", "b", "a", "c"}}, 6).groups;
     REQUIRE(described.size() == 3);
     CHECK(described[1].group_state == "Empty");
     CHECK(described[2].error_code == ErrorCode::group_id_not_found);
     const auto deleted = client.call(protocol::DeleteGroupsRequest{{"c", "a"}}, 2).results;
-    CHECK(deleted == decltype(deleted){{"c", ErrorCode::group_id_not_found}, {"a", ErrorCode::none}});
+    CHECK(deleted ==
+          decltype(deleted){{"c", ErrorCode::group_id_not_found}, {"a", ErrorCode::none}});
     const auto empty = client.call(protocol::ListGroupsRequest{{"EMPTY"}, {"Classic"}}, 5).groups;
     const auto stable = client.call(protocol::ListGroupsRequest{{"Stable"}, {}}, 5).groups;
     CHECK(empty == decltype(empty){{"b", "", "Empty", "classic"}});
@@ -92,14 +103,21 @@ TEST_CASE_METHOD(GroupWorld, "groups: a group's settings are checked, described 
     constexpr std::int8_t group_resource = 32;
     RawClient client(env);
     const auto set = [&](const std::string& key, const std::string& value) {
-      return client.call(protocol::IncrementalAlterConfigsRequest{{{group_resource, "g", {{key, 0, value}}}}}, 1)
+      return client
+          .call(
+              protocol::IncrementalAlterConfigsRequest{{{group_resource, "g", {{key, 0, value}}}}},
+              1)
           .responses.at(0)
           .error_code;
     };
     const std::vector errors{set("nonsense", "1"), set("consumer.session.timeout.ms", "100"),
                              set("consumer.heartbeat.interval.ms", "70")};
-    CHECK(errors == std::vector{ErrorCode::invalid_config, ErrorCode::invalid_config, ErrorCode::none});
-    const auto settings = client.call(protocol::DescribeConfigsRequest{{{group_resource, "g", {}}}}, 4).results.at(0).configs;
+    CHECK(errors ==
+          std::vector{ErrorCode::invalid_config, ErrorCode::invalid_config, ErrorCode::none});
+    const auto settings =
+        client.call(protocol::DescribeConfigsRequest{{{group_resource, "g", {}}}}, 4)
+            .results.at(0)
+            .configs;
     CHECK(settings.at(0).value == "45000");
     CHECK(settings.at(1).value == "70");
     protocol::ConsumerGroupHeartbeatRequest beat{"g", "m", 0, {}, {}, 1000, {}, "t", {}, {}};

@@ -11,7 +11,8 @@ struct Stopped {
   Duration without_controller{};
 };
 
-/// Asks it to end. Returns: how long that took, and how long there was no active controller until a second after it.
+/// Asks it to end. Returns: how long that took, and how long there was no active controller until a
+/// second after it.
 Stopped watch_stop(ClusterWorld& cluster, std::int32_t id) {
   constexpr Duration step = 1ms;
   Stopped stopped;
@@ -27,7 +28,8 @@ Stopped watch_stop(ClusterWorld& cluster, std::int32_t id) {
 
 }  // namespace
 
-TEST_CASE("stop: the active controller has a successor at once, whether it is a broker as well or not") {
+TEST_CASE(
+    "stop: the active controller has a successor at once, whether it is a broker as well or not") {
   const bool apart = GENERATE(false, true);
   CAPTURE(apart);
   ClusterWorld cluster(controllers, [&](BrokerConfig& config) {
@@ -46,7 +48,8 @@ TEST_CASE("stop: the active controller has a successor at once, whether it is a 
 }
 
 TEST_CASE("stop: the active controller does not wait for long for a successor that cannot be") {
-  ClusterWorld cluster(controllers, [](BrokerConfig& config) { config.process_roles = "controller"; });
+  ClusterWorld cluster(controllers,
+                       [](BrokerConfig& config) { config.process_roles = "controller"; });
   cluster.run_until([&] { return cluster.active_controller().has_value(); }, 10s);
   const std::int32_t last = *cluster.active_controller();
   for (std::int32_t id = 1; id <= controllers; ++id) {

@@ -8,9 +8,13 @@
 namespace faultline {
 namespace {
 
-bool is_served(RawClient& client) { return client.try_call(protocol::ApiVersionsRequest{}, 0).has_value(); }
+bool is_served(RawClient& client) {
+  return client.try_call(protocol::ApiVersionsRequest{}, 0).has_value();
+}
 
-TEST_CASE("limits: an address at max.connections.per.ip keeps its connections, and does not keep other addresses out") {
+TEST_CASE(
+    "limits: an address at max.connections.per.ip keeps its connections, and does not keep other "
+    "addresses out") {
   BrokerConfig config = test_config();
   config.max_connections_per_ip = 1;
   BrokerWorld broker(config);
@@ -29,14 +33,18 @@ TEST_CASE("limits: an address at max.connections.per.ip keeps its connections, a
   });
 }
 
-TEST_CASE("limits: a broker joins its cluster while clients hold all connections and all probation slots") {
-  ClusterWorld cluster(3, [](BrokerConfig& config) { config.max_connections = config.spare_descriptors = 4; });
+TEST_CASE(
+    "limits: a broker joins its cluster while clients hold all connections and all probation "
+    "slots") {
+  ClusterWorld cluster(
+      3, [](BrokerConfig& config) { config.max_connections = config.spare_descriptors = 4; });
   cluster.crash(3);
   cluster.world.add_node("crowd", {}, [](Env& env) {
     std::deque<RawClient> crowd;
     for (int i = 0; i < 8; ++i) crowd.emplace_back(env, ClusterWorld::address(1 + i % 2));
     while (sleep_until(env.clock.now() + 30ms)) {
-      for (const std::int32_t id : {1, 2}) crowd.emplace_back(env, ClusterWorld::controller_address(id));
+      for (const std::int32_t id : {1, 2})
+        crowd.emplace_back(env, ClusterWorld::controller_address(id));
     }
   });
   cluster.world.run_for(3s);
@@ -66,7 +74,9 @@ TEST_CASE("limits: a request with too many elements, or too much text, closes it
   });
 }
 
-TEST_CASE("limits: a request that stops before its end keeps its memory only until another one needs it") {
+TEST_CASE(
+    "limits: a request that stops before its end keeps its memory only until another one needs "
+    "it") {
   BrokerConfig config = test_config();
   config.queued_max_request_bytes = config.socket_request_max_bytes = 2'000'000;
   BrokerWorld broker(config);
@@ -86,7 +96,8 @@ TEST_CASE("limits: a request that stops before its end keeps its memory only unt
   });
 }
 
-TEST_CASE("limits: the logs of a broker share cache, queue and segments, and give back what they took") {
+TEST_CASE(
+    "limits: the logs of a broker share cache, queue and segments, and give back what they took") {
   BrokerWorld machine;
   machine.as_client([](Env& env) {
     LogCommons commons;
@@ -98,9 +109,11 @@ TEST_CASE("limits: the logs of a broker share cache, queue and segments, and giv
     std::vector<std::unique_ptr<PartitionLog>> logs;
     for (const char* name : {"a", "b"}) {
       RecoveryReport report;
-      PartitionLog& log =
-          *logs.emplace_back(PartitionLog::open(LogContext::of(env, &commons), name, LogOpen::create, config, report).value());
-      while (log.log_end() < 100 && log.append(protocol::BatchView::parse(batch_of({std::string(1000, 'x')})).value(), 0))
+      PartitionLog& log = *logs.emplace_back(
+          PartitionLog::open(LogContext::of(env, &commons), name, LogOpen::create, config, report)
+              .value());
+      while (log.log_end() < 100 &&
+             log.append(protocol::BatchView::parse(batch_of({std::string(1000, 'x')})).value(), 0))
         REQUIRE(commons.cached_bytes.count <= commons.cached_bytes.max);
       REQUIRE(log.log_end() < 20);
       REQUIRE(log.wait_acknowledgeable(log.ticket_up_to(log.log_end()), no_deadline).has_value());
@@ -108,7 +121,8 @@ TEST_CASE("limits: the logs of a broker share cache, queue and segments, and giv
     }
     CHECK(commons.segments.count == 6);  // every log has one
     logs.clear();
-    CHECK(commons.cached_bytes.count + commons.unwritten_bytes.count + commons.segments.count + commons.closing_segments.count ==
+    CHECK(commons.cached_bytes.count + commons.unwritten_bytes.count + commons.segments.count +
+              commons.closing_segments.count ==
           0);
     CHECK(commons.read_files.empty());
   });

@@ -34,23 +34,29 @@ TEST_CASE("login: a flood gets its share of the time, and delays another host by
 
 TEST_CASE("login: a client renews its login between the calls of many fibers, on one connection") {
   BrokerConfig config = test_config();
-  REQUIRE(read_properties(config, "",
-                          "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT\nsasl.enabled.mechanisms=PLAIN\n"
-                          "sasl.jaas.config=Module required user_alice=secret;\nconnections.max.reauth.ms=500")
-              .has_value());
+  REQUIRE(
+      read_properties(
+          config, "",
+          "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT\nsasl.enabled.mechanisms=PLAIN\n"
+          "sasl.jaas.config=Module required user_alice=secret;\nconnections.max.reauth.ms=500")
+          .has_value());
   BrokerWorld broker(config);
   broker.as_client([&](Env& env) {
-    const auto security = std::make_shared<client::ClientSecurity>(*client::security_of({{"security.protocol", "SASL_PLAINTEXT"},
-                                                                                         {"sasl.mechanism", "PLAIN"},
-                                                                                         {"sasl.username", "alice"},
-                                                                                         {"sasl.password", "secret"}}));
+    const auto security = std::make_shared<client::ClientSecurity>(
+        *client::security_of({{"security.protocol", "SASL_PLAINTEXT"},
+                              {"sasl.mechanism", "PLAIN"},
+                              {"sasl.username", "alice"},
+                              {"sasl.password", "secret"}}));
     TaskGroup fibers(env.tasks);
-    const auto connection = client::Connection::open(env, fibers, broker_address, {.security = security}, no_deadline).value();
+    const auto connection =
+        client::Connection::open(env, fibers, broker_address, {.security = security}, no_deadline)
+            .value();
     const Time end = after(env.clock.now(), 3s);
     TaskGroup callers(env.tasks);
     for (int i = 0; i < 5; ++i) {
       callers.spawn("caller", [&] {
-        while (env.clock.now() < end) REQUIRE(connection->call(protocol::MetadataRequest{}, {}).has_value());
+        while (env.clock.now() < end)
+          REQUIRE(connection->call(protocol::MetadataRequest{}, {}).has_value());
       });
     }
     callers.join();

@@ -21,7 +21,8 @@ protocol::MetadataRequest about(const std::string& topic, bool may_create) {
   return request;
 }
 
-protocol::OffsetForLeaderEpochResponse::Topic::Partition end_of_epoch(RawClient& client, std::int32_t current_epoch,
+protocol::OffsetForLeaderEpochResponse::Topic::Partition end_of_epoch(RawClient& client,
+                                                                      std::int32_t current_epoch,
                                                                       std::int32_t epoch) {
   protocol::OffsetForLeaderEpochRequest request;
   request.topics = {{"t", {{0, current_epoch, epoch}}}};
@@ -58,20 +59,26 @@ TEST_CASE("metadata: version 0 asks for all topics with an empty list, later one
   });
 }
 
-TEST_CASE("metadata: a missing topic is created below version 4, later only if the client agrees, and listed the next time") {
+TEST_CASE(
+    "metadata: a missing topic is created below version 4, later only if the client agrees, and "
+    "listed the next time") {
   BrokerConfig config = test_config();
   config.num_partitions = 2;
   BrokerWorld broker(config);
   broker.as_client([&](Env& env) {
     RawClient client(env);
-    REQUIRE(client.call(about("refused", false), 4).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(client.call(about("refused", false), 4).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
     const auto first = client.call(about("agreed", true), 4).topics.at(0);
     REQUIRE(first.error_code == ErrorCode::unknown_topic_or_partition);
     REQUIRE(first.partitions.empty());
     REQUIRE(client.call(about("agreed", true), 4).topics.at(0).partitions.size() == 2);
-    REQUIRE(client.call(about("old", false), 3).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
-    REQUIRE(client.call(about("not/legal", true), 12).topics.at(0).error_code == ErrorCode::invalid_topic_exception);
-    REQUIRE(names_in(client.call(protocol::MetadataRequest{}, 12)) == std::vector<std::string>{"agreed", "old"});
+    REQUIRE(client.call(about("old", false), 3).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
+    REQUIRE(client.call(about("not/legal", true), 12).topics.at(0).error_code ==
+            ErrorCode::invalid_topic_exception);
+    REQUIRE(names_in(client.call(protocol::MetadataRequest{}, 12)) ==
+            std::vector<std::string>{"agreed", "old"});
   });
 }
 
@@ -82,8 +89,10 @@ TEST_CASE("metadata: with auto.create.topics.enable=false nothing is created") {
   broker.as_client([&](Env& env) {
     RawClient client(env);
     for (const Version version : {Version{1}, Version{12}}) {
-      REQUIRE(client.call(about("t", true), version).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
-      REQUIRE(client.call(about("not/legal", true), version).topics.at(0).error_code == ErrorCode::invalid_topic_exception);
+      REQUIRE(client.call(about("t", true), version).topics.at(0).error_code ==
+              ErrorCode::unknown_topic_or_partition);
+      REQUIRE(client.call(about("not/legal", true), version).topics.at(0).error_code ==
+              ErrorCode::invalid_topic_exception);
     }
     REQUIRE(names_in(client.call(protocol::MetadataRequest{}, 12)).empty());
   });
@@ -105,7 +114,8 @@ TEST_CASE("metadata: topics and resources that a request names many times are de
     const auto described = client.call(configs, 4);
     REQUIRE(described.results.size() == 1);
     configs.resources.front().configuration_keys.emplace();  // none: all, as with null
-    REQUIRE(client.call(configs, 4).results.front().configs.size() == described.results.front().configs.size());
+    REQUIRE(client.call(configs, 4).results.front().configs.size() ==
+            described.results.front().configs.size());
   });
 }
 
@@ -122,12 +132,14 @@ TEST_CASE("metadata: the response has authorized operations only if the request 
     request.include_topic_authorized_operations = true;
     request.include_cluster_authorized_operations = true;
     const auto told = client.call(request, 10);
-    REQUIRE(told.topics.at(0).topic_authorized_operations == 0b1101'1111'1000);  // as a Kafka without an authorizer says
+    // as a Kafka without an authorizer says
+    REQUIRE(told.topics.at(0).topic_authorized_operations == 0b1101'1111'1000);
     REQUIRE(told.cluster_authorized_operations == 0b1'1111'1010'0000);
   });
 }
 
-TEST_CASE("metadata: two clients that ask for a missing topic at once both get it when they ask again") {
+TEST_CASE(
+    "metadata: two clients that ask for a missing topic at once both get it when they ask again") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient one(env);
@@ -152,7 +164,8 @@ TEST_CASE("offsets: latest, earliest, by time, and of the greatest timestamp") {
     REQUIRE(list_offset(client, "t", latest).offset == 0);
     REQUIRE(list_offset(client, "t", greatest_timestamp).offset == -1);
     for (const std::int64_t timestamp : {1000, 3000, 2000}) {
-      REQUIRE(produce(client, "t", 0, batch_of({"a", "b"}, timestamp)).error_code == ErrorCode::none);
+      REQUIRE(produce(client, "t", 0, batch_of({"a", "b"}, timestamp)).error_code ==
+              ErrorCode::none);
     }
     REQUIRE(list_offset(client, "t", latest).offset == 6);
     REQUIRE(list_offset(client, "t", latest).leader_epoch == 0);
@@ -162,7 +175,8 @@ TEST_CASE("offsets: latest, earliest, by time, and of the greatest timestamp") {
     REQUIRE(list_offset(client, "t", 1001).timestamp == 3000);
     REQUIRE(list_offset(client, "t", 3001).offset == -1);
     REQUIRE(list_offset(client, "t", greatest_timestamp).offset == 2);
-    REQUIRE(list_offset(client, "t", greatest_timestamp, -1, 6).error_code == ErrorCode::unsupported_version);
+    REQUIRE(list_offset(client, "t", greatest_timestamp, -1, 6).error_code ==
+            ErrorCode::unsupported_version);
     REQUIRE(list_offset(client, "t", -4, -1, 8).offset == 0);
     REQUIRE(list_offset(client, "t", -4, -1, 7).error_code == ErrorCode::unsupported_version);
     REQUIRE(delete_records(client, "t", 3).low_watermark == 3);
@@ -173,13 +187,16 @@ TEST_CASE("offsets: latest, earliest, by time, and of the greatest timestamp") {
 
 TEST_CASE("epochs: each start leads in a later one, and tells where the older ones ended") {
   BrokerWorld broker;
-  const auto epoch_now = [](RawClient& client) { return metadata_of(client, {"t"}).topics.at(0).partitions.at(0).leader_epoch; };
+  const auto epoch_now = [](RawClient& client) {
+    return metadata_of(client, {"t"}).topics.at(0).partitions.at(0).leader_epoch;
+  };
   std::int32_t second = 0;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     REQUIRE(epoch_now(client) == 0);
-    for (int i = 0; i < 3; ++i) REQUIRE(produce(client, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
+    for (int i = 0; i < 3; ++i)
+      REQUIRE(produce(client, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
   });
   REQUIRE(broker.stop().has_value());
   broker.start();
@@ -212,7 +229,8 @@ TEST_CASE("epochs: a client that is behind or ahead of the leader's epoch is tol
   broker.as_client([&](Env& env) {
     RawClient client(env);
     const auto fetch_in = [&](std::int32_t epoch) {
-      protocol::FetchRequest request = fetch_request("t", 0, 0, {.max_wait_ms = epoch == 2 ? 0 : 10'000});
+      protocol::FetchRequest request =
+          fetch_request("t", 0, 0, {.max_wait_ms = epoch == 2 ? 0 : 10'000});
       request.topics[0].partitions[0].current_leader_epoch = epoch;
       return only(client.call(request, fetch_by_name));
     };
@@ -230,7 +248,8 @@ TEST_CASE("epochs: a client that is behind or ahead of the leader's epoch is tol
   });
 }
 
-TEST_CASE("configs: two clients that change different settings of a topic at once both have their way") {
+TEST_CASE(
+    "configs: two clients that change different settings of a topic at once both have their way") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient one(env);
@@ -243,8 +262,10 @@ TEST_CASE("configs: two clients that change different settings of a topic at onc
     };
     one.send(setting("retention.ms", "1000"), 1);
     two.send(setting("retention.bytes", "5000"), 1);
-    REQUIRE(one.receive<protocol::IncrementalAlterConfigsResponse>(1).responses.at(0).error_code == ErrorCode::none);
-    REQUIRE(two.receive<protocol::IncrementalAlterConfigsResponse>(1).responses.at(0).error_code == ErrorCode::none);
+    REQUIRE(one.receive<protocol::IncrementalAlterConfigsResponse>(1).responses.at(0).error_code ==
+            ErrorCode::none);
+    REQUIRE(two.receive<protocol::IncrementalAlterConfigsResponse>(1).responses.at(0).error_code ==
+            ErrorCode::none);
     REQUIRE(config_of(one, "t", "retention.ms") == "1000");
     REQUIRE(config_of(one, "t", "retention.bytes") == "5000");
   });
@@ -257,14 +278,19 @@ TEST_CASE("configs: an unknown key or a bad value changes nothing") {
     REQUIRE(create_topic(client, "t", 1, {{"retention.ms", "1000"}}) == ErrorCode::none);
     REQUIRE(set_config(client, "t", "retention.msec", "1") == ErrorCode::invalid_config);
     REQUIRE(set_config(client, "t", "retention.ms", "soon") == ErrorCode::invalid_config);
-    REQUIRE(set_config(client, "missing", "retention.ms", "1") == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(set_config(client, "missing", "retention.ms", "1") ==
+            ErrorCode::unknown_topic_or_partition);
     REQUIRE(config_of(client, "t", "retention.ms") == "1000");
-    REQUIRE(create_topic(client, "u", 1, {{"retention.msec", "1000"}}) == ErrorCode::invalid_config);
-    REQUIRE(metadata_of(client, {"u"}).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(create_topic(client, "u", 1, {{"retention.msec", "1000"}}) ==
+            ErrorCode::invalid_config);
+    REQUIRE(metadata_of(client, {"u"}).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
   });
 }
 
-TEST_CASE("topics: one that a request names twice is refused once, INVALID_REQUEST, and left alone; the others are served") {
+TEST_CASE(
+    "topics: one that a request names twice is refused once, INVALID_REQUEST, and left alone; the "
+    "others are served") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -278,7 +304,8 @@ TEST_CASE("topics: one that a request names twice is refused once, INVALID_REQUE
     for (const char* name : {"twice", "once", "twice"}) create.topics.emplace_back().name = name;
     for (auto& topic : create.topics) topic.num_partitions = topic.replication_factor = 1;
     Codes codes;
-    for (const auto& topic : client.call(create, 7).topics) codes.emplace_back(topic.name, topic.error_code);
+    for (const auto& topic : client.call(create, 7).topics)
+      codes.emplace_back(topic.name, topic.error_code);
     REQUIRE(codes == expected);
     REQUIRE(exists("once"));
     REQUIRE_FALSE(exists("twice"));
@@ -289,7 +316,8 @@ TEST_CASE("topics: one that a request names twice is refused once, INVALID_REQUE
     for (auto& topic : grow.topics) topic.count = 3;
     grow.timeout_ms = 30'000;
     codes.clear();
-    for (const auto& topic : client.call(grow, 3).results) codes.emplace_back(topic.name, topic.error_code);
+    for (const auto& topic : client.call(grow, 3).results)
+      codes.emplace_back(topic.name, topic.error_code);
     REQUIRE(codes == expected);
     REQUIRE(metadata_of(client, {"once"}).topics.at(0).partitions.size() == 3);
     REQUIRE(metadata_of(client, {"twice"}).topics.at(0).partitions.size() == 1);
@@ -298,7 +326,8 @@ TEST_CASE("topics: one that a request names twice is refused once, INVALID_REQUE
     remove.topic_names = {"twice", "once", "twice"};
     remove.timeout_ms = 30'000;
     codes.clear();
-    for (const auto& topic : client.call(remove, 5).responses) codes.emplace_back(*topic.name, topic.error_code);
+    for (const auto& topic : client.call(remove, 5).responses)
+      codes.emplace_back(*topic.name, topic.error_code);
     REQUIRE(codes == expected);
     REQUIRE_FALSE(exists("once"));
     REQUIRE(exists("twice"));

@@ -26,12 +26,15 @@ ErrorCode produce_values(RawClient& client, const std::string& topic, std::int32
 void use_all(RawClient& client) {
   for (const auto& topic : client.call(protocol::MetadataRequest{}, 12).topics) {
     for (const auto& partition : topic.partitions) {
-      REQUIRE(produce(client, *topic.name, partition.partition_index, batch_of({"later"})).error_code == ErrorCode::none);
+      REQUIRE(
+          produce(client, *topic.name, partition.partition_index, batch_of({"later"})).error_code ==
+          ErrorCode::none);
     }
   }
 }
 
-void survives_power_loss(const std::function<void(RawClient&)>& prepare, const std::vector<Step>& steps, int crashes) {
+void survives_power_loss(const std::function<void(RawClient&)>& prepare,
+                         const std::vector<Step>& steps, int crashes) {
   std::vector<std::string> states;
   Duration taken{};
   {
@@ -89,7 +92,9 @@ void survives_power_loss(const std::function<void(RawClient&)>& prepare, const s
 }
 
 Step creates(const std::string& topic, std::int32_t partitions) {
-  return [=](RawClient& client) { return create_topic(client, topic, partitions, {{"retention.ms", "123456"}}); };
+  return [=](RawClient& client) {
+    return create_topic(client, topic, partitions, {{"retention.ms", "123456"}});
+  };
 }
 Step deletes(const std::string& topic) {
   return [=](RawClient& client) { return delete_topic(client, topic); };
@@ -110,39 +115,49 @@ TEST_CASE("power loss: a new topic is there whole or not at all") {
   survives_power_loss([](RawClient&) {}, {creates("t", 3)}, 120);
 }
 
-TEST_CASE("power loss: a deleted topic is gone whole or not at all") { survives_power_loss(prepare_topic, {deletes("t")}, 60); }
+TEST_CASE("power loss: a deleted topic is gone whole or not at all") {
+  survives_power_loss(prepare_topic, {deletes("t")}, 60);
+}
 
 TEST_CASE("power loss: a topic has its old or its new number of partitions, and its records") {
-  survives_power_loss(prepare_topic, {[](RawClient& client) { return grow_topic(client, "t", 5); }}, 120);
+  survives_power_loss(prepare_topic, {[](RawClient& client) { return grow_topic(client, "t", 5); }},
+                      120);
 }
 
 TEST_CASE("power loss: a setting has its old or its new value") {
-  survives_power_loss(prepare_topic,
-                      {[](RawClient& client) { return set_config(client, "t", "retention.ms", "654321"); },
-                       [](RawClient& client) { return set_config(client, "t", "retention.ms", "999999"); }},
-                      60);
+  survives_power_loss(
+      prepare_topic,
+      {[](RawClient& client) { return set_config(client, "t", "retention.ms", "654321"); },
+       [](RawClient& client) { return set_config(client, "t", "retention.ms", "999999"); }},
+      60);
 }
 
 TEST_CASE("power loss: the start of a log never goes back before an acknowledged DeleteRecords") {
-  survives_power_loss(prepare_topic,
-                      {[](RawClient& client) { return delete_records(client, "t", 1).error_code; },
-                       [](RawClient& client) { return delete_records(client, "t", -1).error_code; }},
-                      60);
+  survives_power_loss(
+      prepare_topic,
+      {[](RawClient& client) { return delete_records(client, "t", 1).error_code; },
+       [](RawClient& client) { return delete_records(client, "t", -1).error_code; }},
+      60);
 }
 
 TEST_CASE("power loss: a topic that was deleted and made again never shows old records") {
   survives_power_loss(prepare_topic, {deletes("t"), creates("t", 2), produces("t", {"new"})}, 200);
 }
 
-TEST_CASE("power loss: DeleteRecords removes whole segments, and the crash right after its response takes none of it back") {
+TEST_CASE(
+    "power loss: DeleteRecords removes whole segments, and the crash right after its response "
+    "takes none of it back") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::Options options;
     options.seed = seed;
     BrokerWorld broker(test_config(), options);
     broker.as_client([&](Env& env) {
       RawClient client(env);
-      REQUIRE(create_topic(client, "t", 1, {{"segment.bytes", "256"}, {"file.delete.delay.ms", "0"}}) == ErrorCode::none);
-      for (int i = 0; i < 20; ++i) REQUIRE(produce_values(client, "t", 0, {std::string(50, 'x')}) == ErrorCode::none);
+      REQUIRE(
+          create_topic(client, "t", 1, {{"segment.bytes", "256"}, {"file.delete.delay.ms", "0"}}) ==
+          ErrorCode::none);
+      for (int i = 0; i < 20; ++i)
+        REQUIRE(produce_values(client, "t", 0, {std::string(50, 'x')}) == ErrorCode::none);
       REQUIRE(delete_records(client, "t", 11).low_watermark == 11);
       broker.world.schedule(broker.world.now(), [&] { broker.world.crash(broker.broker); });
     });
@@ -152,10 +167,12 @@ TEST_CASE("power loss: DeleteRecords removes whole segments, and the crash right
       RawClient client(env);
       REQUIRE(list_offset(client, "t", -2).offset == 11);
       REQUIRE(list_offset(client, "t", -1).offset == 20);
-      REQUIRE(only(client.call(fetch_request("t", 0, 10), fetch_by_name)).error_code == ErrorCode::offset_out_of_range);
+      REQUIRE(only(client.call(fetch_request("t", 0, 10), fetch_by_name)).error_code ==
+              ErrorCode::offset_out_of_range);
       std::int64_t next = 11;
       while (next < 20) {  // a response ends with its segment
-        const std::vector<std::string> values = values_of(client.call(fetch_request("t", 0, next), fetch_by_name));
+        const std::vector<std::string> values =
+            values_of(client.call(fetch_request("t", 0, next), fetch_by_name));
         REQUIRE_FALSE(values.empty());
         next += static_cast<std::int64_t>(values.size());
       }

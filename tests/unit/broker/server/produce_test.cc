@@ -23,14 +23,16 @@ Duration time_of(const std::function<void(RawClient&)>& produce_all) {
 
 }  // namespace
 
-TEST_CASE("produce: pipelined requests of a connection share syncs and get their responses in order") {
+TEST_CASE(
+    "produce: pipelined requests of a connection share syncs and get their responses in order") {
   const Duration sequential = time_of([](RawClient& client) {
     for (int i = 0; i < batch_count; ++i) {
       REQUIRE(produce(client, "t", 0, batch_of({"x"})).base_offset == i);
     }
   });
   const Duration pipelined = time_of([](RawClient& client) {
-    for (int i = 0; i < batch_count; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
+    for (int i = 0; i < batch_count; ++i)
+      client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < batch_count; ++i) {
       const auto response = only(client.receive<protocol::ProduceResponse>(newest_produce));
       REQUIRE(response.error_code == ErrorCode::none);
@@ -42,7 +44,8 @@ TEST_CASE("produce: pipelined requests of a connection share syncs and get their
   REQUIRE(pipelined <= 4 * 20ms);
 }
 
-TEST_CASE("produce: two partitions of one request are synced side by side and acknowledged together") {
+TEST_CASE(
+    "produce: two partitions of one request are synced side by side and acknowledged together") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -55,12 +58,15 @@ TEST_CASE("produce: two partitions of one request are synced side by side and ac
     REQUIRE(responses[0].error_code == ErrorCode::none);
     REQUIRE(responses[1].error_code == ErrorCode::none);
     REQUIRE(responses[2].error_code == ErrorCode::unknown_topic_or_partition);
-    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"a", "b"});
-    REQUIRE(values_of(client.call(fetch_request("t", 1, 0), fetch_by_name)) == std::vector<std::string>{"c"});
+    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) ==
+            std::vector<std::string>{"a", "b"});
+    REQUIRE(values_of(client.call(fetch_request("t", 1, 0), fetch_by_name)) ==
+            std::vector<std::string>{"c"});
   });
 }
 
-TEST_CASE("produce: an acknowledgement is not given before the sync, and what has none is not read") {
+TEST_CASE(
+    "produce: an acknowledgement is not given before the sync, and what has none is not read") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -71,19 +77,22 @@ TEST_CASE("produce: an acknowledgement is not given before the sync, and what ha
     client.send(produce_request("t", 0, batch_of({"x"}), 1), newest_produce);
     REQUIRE(sleep_until(begin + 300ms).has_value());
     REQUIRE(only(reader.call(fetch_request("t", 0, 0), fetch_by_name)).high_watermark == 0);
-    REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::none);
+    REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code ==
+            ErrorCode::none);
     REQUIRE(env.clock.now() - begin >= 500ms);
     REQUIRE(only(reader.call(fetch_request("t", 0, 0), fetch_by_name)).high_watermark == 1);
   });
 }
 
-TEST_CASE("produce: a sync that takes longer than the request's timeout returns REQUEST_TIMED_OUT") {
+TEST_CASE(
+    "produce: a sync that takes longer than the request's timeout returns REQUEST_TIMED_OUT") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {500ms, 0ms, 500ms};
-    const auto response = only(client.call(produce_request("t", 0, batch_of({"x"}), -1, 100), newest_produce));
+    const auto response =
+        only(client.call(produce_request("t", 0, batch_of({"x"}), -1, 100), newest_produce));
     REQUIRE(response.error_code == ErrorCode::request_timed_out);
   });
 }
@@ -94,7 +103,8 @@ TEST_CASE("produce: acks other than -1, 0 and 1 are refused") {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     for (const std::int16_t acks : {std::int16_t{2}, std::int16_t{-2}}) {
-      REQUIRE(produce(client, "t", 0, batch_of({"x"}), acks).error_code == ErrorCode::invalid_required_acks);
+      REQUIRE(produce(client, "t", 0, batch_of({"x"}), acks).error_code ==
+              ErrorCode::invalid_required_acks);
     }
     REQUIRE(list_offset(client, "t", -1).offset == 0);
   });
@@ -114,7 +124,9 @@ TEST_CASE("produce: with acks=0 no response is sent, and a failure closes the co
   });
 }
 
-TEST_CASE("produce: min.insync.replicas above the number of replicas asks for all of them, and not for more") {
+TEST_CASE(
+    "produce: min.insync.replicas above the number of replicas asks for all of them, and not for "
+    "more") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -130,12 +142,14 @@ TEST_CASE("produce: zstd from a client that is too old to know it is refused") {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     const Slice batch = batch_of({"x"}, 1000, {.codec = protocol::Codec::zstd});
-    REQUIRE(produce(client, "t", 0, batch, -1, 6).error_code == ErrorCode::unsupported_compression_type);
+    REQUIRE(produce(client, "t", 0, batch, -1, 6).error_code ==
+            ErrorCode::unsupported_compression_type);
     REQUIRE(produce(client, "t", 0, batch, -1, 7).error_code == ErrorCode::none);
   });
 }
 
-TEST_CASE("produce: a damaged batch, a too large one and none at all are refused, and the log goes on") {
+TEST_CASE(
+    "produce: a damaged batch, a too large one and none at all are refused, and the log goes on") {
   BrokerConfig config = test_config();
   config.topic_defaults.max_message_bytes = 1000;
   BrokerWorld broker(config);
@@ -145,7 +159,8 @@ TEST_CASE("produce: a damaged batch, a too large one and none at all are refused
     Slice damaged = batch_of({"x"});
     damaged.writable().back() ^= 1;
     REQUIRE(produce(client, "t", 0, damaged).error_code == ErrorCode::corrupt_message);
-    REQUIRE(produce(client, "t", 0, batch_of({std::string(1000, 'x')})).error_code == ErrorCode::message_too_large);
+    REQUIRE(produce(client, "t", 0, batch_of({std::string(1000, 'x')})).error_code ==
+            ErrorCode::message_too_large);
     REQUIRE(produce(client, "t", 0, Slice()).error_code == ErrorCode::invalid_record);
     const std::vector<Slice> two{batch_of({"x"}), batch_of({"y"})};
     REQUIRE(produce(client, "t", 0, concatenate(two)).error_code == ErrorCode::invalid_record);
@@ -157,7 +172,8 @@ TEST_CASE("produce: LogAppendTime stamps the broker's time into the batch") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
-    REQUIRE(create_topic(client, "t", 1, {{"message.timestamp.type", "LogAppendTime"}}) == ErrorCode::none);
+    REQUIRE(create_topic(client, "t", 1, {{"message.timestamp.type", "LogAppendTime"}}) ==
+            ErrorCode::none);
     const auto response = produce(client, "t", 0, batch_of({"x"}, 5));
     REQUIRE(response.log_append_time_ms >= 1'700'000'000'000);
     const auto records = only(client.call(fetch_request("t", 0, 0), fetch_by_name)).records;
@@ -180,7 +196,9 @@ TEST_CASE("produce: with acks=0 a client cannot send faster than the disk writes
   });
 }
 
-TEST_CASE("produce: a name that makes an error response longer than the protocol can say it is refused all the same") {
+TEST_CASE(
+    "produce: a name that makes an error response longer than the protocol can say it is refused "
+    "all the same") {
   constexpr Version last_plain = 8;
   BrokerWorld broker;
   broker.as_client([&](Env& env) {

@@ -8,7 +8,8 @@
 namespace faultline {
 namespace {
 
-Slice numbered(const std::vector<std::string>& values, std::int64_t producer_id, std::int16_t epoch, std::int32_t sequence) {
+Slice numbered(const std::vector<std::string>& values, std::int64_t producer_id, std::int16_t epoch,
+               std::int32_t sequence) {
   protocol::BatchOptions options;
   options.producer_id = producer_id;
   options.producer_epoch = epoch;
@@ -17,7 +18,8 @@ Slice numbered(const std::vector<std::string>& values, std::int64_t producer_id,
 }
 
 std::int64_t new_producer_id(RawClient& client) {
-  const protocol::InitProducerIdResponse response = client.call(protocol::InitProducerIdRequest{}, 4);
+  const protocol::InitProducerIdResponse response =
+      client.call(protocol::InitProducerIdRequest{}, 4);
   REQUIRE(response.error_code == ErrorCode::none);
   REQUIRE(response.producer_epoch == 0);
   return response.producer_id;
@@ -38,29 +40,39 @@ TEST_CASE("producer ids: none is given twice, by one broker after the other on a
   }
 }
 
-TEST_CASE("producer ids: those that were not given out are refused, also the neighbours of one that was") {
+TEST_CASE(
+    "producer ids: those that were not given out are refused, also the neighbours of one that "
+    "was") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     const std::int64_t id = new_producer_id(client);
-    for (const std::int64_t guess : {std::int64_t{0}, std::int64_t{1}, id - 1, id + 1, id + 1000, INT64_MAX})
-      REQUIRE(produce(client, "t", 0, numbered({"x"}, guess, 0, 0)).error_code == ErrorCode::unknown_producer_id);
+    for (const std::int64_t guess :
+         {std::int64_t{0}, std::int64_t{1}, id - 1, id + 1, id + 1000, INT64_MAX})
+      REQUIRE(produce(client, "t", 0, numbered({"x"}, guess, 0, 0)).error_code ==
+              ErrorCode::unknown_producer_id);
     REQUIRE(produce(client, "t", 0, numbered({"x"}, id, 0, 0)).base_offset == 0);
   });
 }
 
-TEST_CASE("producer ids: those from before the secret stay valid, and so are those of a block that is not heard of yet") {
-  const metadata::ProducerIdsRecord ids{.next_producer_id = 3000, .secret = Uuid::of(7, 8), .hidden_from = 2000};
+TEST_CASE(
+    "producer ids: those from before the secret stay valid, and so are those of a block that is "
+    "not heard of yet") {
+  const metadata::ProducerIdsRecord ids{
+      .next_producer_id = 3000, .secret = Uuid::of(7, 8), .hidden_from = 2000};
   CHECK(is_given_out(ids, 1999));
   CHECK_FALSE(is_given_out(ids, 2000));
   CHECK(is_given_out(ids, producer_id_of(ids, 5000)));
   CHECK_FALSE(is_given_out(ids, producer_id_of({.secret = Uuid::of(7, 9)}, 2500)));
 }
 
-TEST_CASE("produce: at a limit on producers the known ones go on, and a new one gets in when others have been idle") {
+TEST_CASE(
+    "produce: at a limit on producers the known ones go on, and a new one gets in when others have "
+    "been idle") {
   BrokerConfig config = test_config();
-  (GENERATE(true, false) ? config.max_producers_per_partition : config.max_producers_per_broker) = 20;
+  (GENERATE(true, false) ? config.max_producers_per_partition : config.max_producers_per_broker) =
+      20;
   BrokerWorld broker(config);
   broker.as_client([](Env& env) {
     RawClient client(env);
@@ -95,7 +107,9 @@ TEST_CASE("producer ids: a transactional id has to be brought to its coordinator
   });
 }
 
-TEST_CASE("produce: a batch that comes again gets the same response as the first time and is in the log once, also after a power loss") {
+TEST_CASE(
+    "produce: a batch that comes again gets the same response as the first time and is in the log "
+    "once, also after a power loss") {
   BrokerWorld broker;
   std::int64_t id = -1;
   broker.as_client([&](Env& env) {
@@ -124,24 +138,31 @@ TEST_CASE("produce: a batch that comes again gets the same response as the first
   });
 }
 
-TEST_CASE("produce: a gap is OUT_OF_ORDER_SEQUENCE_NUMBER, an old epoch INVALID_PRODUCER_EPOCH, and nothing is appended") {
+TEST_CASE(
+    "produce: a gap is OUT_OF_ORDER_SEQUENCE_NUMBER, an old epoch INVALID_PRODUCER_EPOCH, and "
+    "nothing is appended") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     const std::int64_t id = new_producer_id(client);
     REQUIRE(produce(client, "t", 0, numbered({"a"}, id, 0, 0)).error_code == ErrorCode::none);
-    REQUIRE(produce(client, "t", 0, numbered({"c"}, id, 0, 2)).error_code == ErrorCode::out_of_order_sequence_number);
+    REQUIRE(produce(client, "t", 0, numbered({"c"}, id, 0, 2)).error_code ==
+            ErrorCode::out_of_order_sequence_number);
     REQUIRE(produce(client, "t", 0, numbered({"b"}, id, 1, 0)).error_code == ErrorCode::none);
-    REQUIRE(produce(client, "t", 0, numbered({"b"}, id, 0, 1)).error_code == ErrorCode::invalid_producer_epoch);
-    REQUIRE(produce(client, "t", 0, numbered({"x"}, id, -1, 0)).error_code == ErrorCode::invalid_record);
-    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"a", "b"});
+    REQUIRE(produce(client, "t", 0, numbered({"b"}, id, 0, 1)).error_code ==
+            ErrorCode::invalid_producer_epoch);
+    REQUIRE(produce(client, "t", 0, numbered({"x"}, id, -1, 0)).error_code ==
+            ErrorCode::invalid_record);
+    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) ==
+            std::vector<std::string>{"a", "b"});
   });
 }
 
 TEST_CASE("produce: a duplicate is not acknowledged before its original is safe") {
   const bool early = GENERATE(false, true);
-  const ArmedBugs armed(early ? std::vector{&bugs::duplicate_acknowledged_early} : std::vector<const Bug*>());
+  const ArmedBugs armed(early ? std::vector{&bugs::duplicate_acknowledged_early}
+                              : std::vector<const Bug*>());
   BrokerWorld broker(test_config());
   broker.as_client([&](Env& env) {
     RawClient first(env);
@@ -161,12 +182,14 @@ TEST_CASE("produce: a duplicate tells the append time of its original") {
   BrokerWorld broker;
   broker.as_client([](Env& env) {
     RawClient client(env);
-    REQUIRE(create_topic(client, "t", 1, {{"message.timestamp.type", "LogAppendTime"}}) == ErrorCode::none);
+    REQUIRE(create_topic(client, "t", 1, {{"message.timestamp.type", "LogAppendTime"}}) ==
+            ErrorCode::none);
     const std::int64_t id = new_producer_id(client);
     const auto original = produce(client, "t", 0, numbered({"a"}, id, 0, 0));
     REQUIRE(original.log_append_time_ms > 0);
     REQUIRE(sleep_until(env.clock.now() + 5s).has_value());
-    REQUIRE(produce(client, "t", 0, numbered({"a"}, id, 0, 0)).log_append_time_ms == original.log_append_time_ms);
+    REQUIRE(produce(client, "t", 0, numbered({"a"}, id, 0, 0)).log_append_time_ms ==
+            original.log_append_time_ms);
   });
 }
 
@@ -181,7 +204,8 @@ TEST_CASE("produce: producers that have been idle for producer.id.expiration.ms 
     const std::int64_t id = new_producer_id(client);
     REQUIRE(produce(client, "t", 0, numbered({"a"}, id, 0, 0)).error_code == ErrorCode::none);
     REQUIRE(sleep_until(env.clock.now() + 5s).has_value());
-    REQUIRE(produce(client, "t", 0, numbered({"x"}, id, 0, 7)).error_code == ErrorCode::out_of_order_sequence_number);
+    REQUIRE(produce(client, "t", 0, numbered({"x"}, id, 0, 7)).error_code ==
+            ErrorCode::out_of_order_sequence_number);
     REQUIRE(sleep_until(env.clock.now() + 10s).has_value());
     REQUIRE(produce(client, "t", 0, numbered({"b"}, id, 0, 7)).error_code == ErrorCode::none);
   });

@@ -10,8 +10,10 @@ namespace {
 const protocol::QuotaEntityPart raw_client_id{"client-id", "raw"};
 
 /// Without a value the quota is removed.
-void set_quota(RawClient& client, const protocol::QuotaEntityPart& entity, const std::string& key, std::optional<double> value) {
-  const protocol::AlterClientQuotasRequest request{{{{entity}, {{key, value.value_or(0), !value}}}}};
+void set_quota(RawClient& client, const protocol::QuotaEntityPart& entity, const std::string& key,
+               std::optional<double> value) {
+  const protocol::AlterClientQuotasRequest request{
+      {{{entity}, {{key, value.value_or(0), !value}}}}};
   const ErrorCode code = client.call(request, 1).entries.at(0).error_code;
   REQUIRE(code == ErrorCode::none);
 }
@@ -26,7 +28,9 @@ void fill_topic(RawClient& client, int batches, std::size_t bytes) {
   for (int i = 0; i < batches; ++i) client.call(produce_bytes(bytes), newest_produce);
 }
 
-TEST_CASE("quota: a producer over its quota gets its response at once, and its next request is read after the delay") {
+TEST_CASE(
+    "quota: a producer over its quota gets its response at once, and its next request is read "
+    "after the delay") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
     fill_topic(client, 0, 0);
@@ -63,14 +67,17 @@ TEST_CASE("quota: a producer with acks=0 that never waits keeps to its quota, an
   });
 }
 
-TEST_CASE("quota: muting ends early when the quota is removed, when the peer has gone, and when the broker stops") {
+TEST_CASE(
+    "quota: muting ends early when the quota is removed, when the peer has gone, and when the "
+    "broker stops") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient admin(env);
     fill_topic(admin, 0, 0);
     const auto mute = [&](RawClient& client) {
       set_quota(admin, raw_client_id, "producer_byte_rate", 10);
-      const std::int32_t delay_ms = client.call(produce_bytes(10'000), newest_produce).throttle_time_ms;
+      const std::int32_t delay_ms =
+          client.call(produce_bytes(10'000), newest_produce).throttle_time_ms;
       CHECK(delay_ms > 900'000);
       client.send(protocol::ApiVersionsRequest{}, 0);
     };
@@ -114,7 +121,8 @@ TEST_CASE("quota: a batch that is larger than the whole budget reaches its consu
   });
 }
 
-TEST_CASE("quota: a fetch is cut to the budget, and beyond it the response is empty, also in a session") {
+TEST_CASE(
+    "quota: a fetch is cut to the budget, and beyond it the response is empty, also in a session") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
     fill_topic(client, 10, 3000);
@@ -166,7 +174,9 @@ TEST_CASE("quota: consumers that share a budget keep to it together, and none of
   CHECK(std::ranges::min(batches) >= 30);
 }
 
-TEST_CASE("quota: topics beyond controller_mutation_rate are refused, and older versions are only delayed") {
+TEST_CASE(
+    "quota: topics beyond controller_mutation_rate are refused, and older versions are only "
+    "delayed") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
     set_quota(client, {"user", std::nullopt}, "controller_mutation_rate", 1);
@@ -175,16 +185,18 @@ TEST_CASE("quota: topics beyond controller_mutation_rate are refused, and older 
     const auto response = client.call(request, 6);
     std::map<std::string, ErrorCode> codes;
     for (const auto& topic : response.topics) codes[topic.name] = topic.error_code;
-    CHECK(codes == std::map<std::string, ErrorCode>{
-                       {"a", ErrorCode::none}, {"b", ErrorCode::none}, {"c", ErrorCode::throttling_quota_exceeded}});
+    CHECK(codes == std::map<std::string, ErrorCode>{{"a", ErrorCode::none},
+                                                    {"b", ErrorCode::none},
+                                                    {"c", ErrorCode::throttling_quota_exceeded}});
     CHECK(response.throttle_time_ms == 5000);
 
     const auto on_new_connection = [&](const auto& call) {
       RawClient other(env);
       return call(other);
     };
-    const std::vector<ErrorCode> in_debt{on_new_connection([](RawClient& other) { return grow_topic(other, "a", 9); }),
-                                         on_new_connection([](RawClient& other) { return delete_topic(other, "a"); })};
+    const std::vector<ErrorCode> in_debt{
+        on_new_connection([](RawClient& other) { return grow_topic(other, "a", 9); }),
+        on_new_connection([](RawClient& other) { return delete_topic(other, "a"); })};
     CHECK(in_debt == std::vector(2, ErrorCode::throttling_quota_exceeded));
     protocol::MetadataRequest missing;
     missing.topics = {{{{}, "missing"}}};
@@ -217,8 +229,9 @@ TEST_CASE("quota: connections beyond their rate wait, and are closed if a second
     const sim::NodeId machine = broker.world.add_node(host, {host}, [&](Env& env) {
       TaskGroup clients(env.tasks);
       for (int i = 0; i < connections; ++i)
-        clients.spawn("client",
-                      [&] { served += RawClient(env).try_call(protocol::ApiVersionsRequest{}, 0).has_value() ? 1 : 0; });
+        clients.spawn("client", [&] {
+          served += RawClient(env).try_call(protocol::ApiVersionsRequest{}, 0).has_value() ? 1 : 0;
+        });
       clients.join();
     });
     broker.run_until([&] { return !broker.world.is_running(machine); }, 10s);
@@ -228,7 +241,9 @@ TEST_CASE("quota: connections beyond their rate wait, and are closed if a second
   CHECK(served_of("second", 10) == (is_of_address ? 10 : 2));
 }
 
-TEST_CASE("quota: default quotas reach every broker, and hold for clients but not for the nodes of the cluster") {
+TEST_CASE(
+    "quota: default quotas reach every broker, and hold for clients but not for the nodes of the "
+    "cluster") {
   const bool requires_key = GENERATE(true, false);
   ClusterWorld cluster(brokers, [&](BrokerConfig& config) {
     config.default_replication_factor = 3;
@@ -244,7 +259,8 @@ TEST_CASE("quota: default quotas reach every broker, and hold for clients but no
     CHECK(described.entries.value().size() == 1);
 
     static_cast<void>(sleep_until(env.clock.now() + 1s));
-    RawClient client(env, ClusterWorld::address(metadata_of(any, {"t"}).topics.at(0).partitions.at(0).leader_id));
+    RawClient client(env, ClusterWorld::address(
+                              metadata_of(any, {"t"}).topics.at(0).partitions.at(0).leader_id));
     const Time begin = env.clock.now();
     for (int i = 0; i < 5; ++i) {
       const auto response = client.call(produce_bytes(50'000), newest_produce);
@@ -258,7 +274,8 @@ TEST_CASE("quota: default quotas reach every broker, and hold for clients but no
 }
 
 TEST_CASE("quota: the connections of nodes do not count against max.connection.creation.rate") {
-  ClusterWorld cluster(brokers, [](BrokerConfig& config) { config.max_connection_creation_rate = 1; });
+  ClusterWorld cluster(brokers,
+                       [](BrokerConfig& config) { config.max_connection_creation_rate = 1; });
   cluster.as_client([&](Env& env) {
     for (int i = 0; i < 30; ++i) {
       const Time begin = env.clock.now();

@@ -26,8 +26,10 @@ using protocol::Version;
 
 class RawClient {
  public:
-  explicit RawClient(Env& env, const Endpoint& broker = broker_address) : RawClient(connect(env, broker)) {}
-  explicit RawClient(std::unique_ptr<Stream> stream) : stream_(std::move(stream)), frames_(*stream_, 64 << 20) {}
+  explicit RawClient(Env& env, const Endpoint& broker = broker_address)
+      : RawClient(connect(env, broker)) {}
+  explicit RawClient(std::unique_ptr<Stream> stream)
+      : stream_(std::move(stream)), frames_(*stream_, 64 << 20) {}
 
   template <class Request>
   void send(const Request& request, Version version) {
@@ -35,7 +37,8 @@ class RawClient {
   }
   /// Sends a default request in the highest version.
   void send_default(const protocol::AnyMessage& kind) {
-    const protocol::RequestHeader header{kind.key, protocol::api_info(kind.key).max_version, next_sent_++, "raw"};
+    const protocol::RequestHeader header{kind.key, protocol::api_info(kind.key).max_version,
+                                         next_sent_++, "raw"};
     send_slices(protocol::request_frame(header, kind.type, kind.make().get()));
   }
   /// Sends a request that gets no response, such as Produce with acks=0.
@@ -54,7 +57,8 @@ class RawClient {
     const Result<Slice> frame = frames_.next();
     REQUIRE(frame.has_value());
     protocol::Reader reader(*frame);
-    const Result<std::int32_t> id = protocol::decode_response_header(reader, Response::api_key, version);
+    const Result<std::int32_t> id =
+        protocol::decode_response_header(reader, Response::api_key, version);
     REQUIRE(id.has_value());
     REQUIRE(*id == next_received_++);
     Result<Response> response = protocol::decode<Response>(reader.rest(), version);
@@ -78,10 +82,12 @@ class RawClient {
     const Result<Slice> frame = frames_.next();
     if (!frame) return std::nullopt;
     protocol::Reader reader(*frame);
-    const Result<std::int32_t> id = protocol::decode_response_header(reader, Request::api_key, version);
+    const Result<std::int32_t> id =
+        protocol::decode_response_header(reader, Request::api_key, version);
     REQUIRE(id.has_value());
     REQUIRE(*id == next_received_++);
-    Result<client::ResponseTo<Request>> response = protocol::decode<client::ResponseTo<Request>>(reader.rest(), version);
+    Result<client::ResponseTo<Request>> response =
+        protocol::decode<client::ResponseTo<Request>>(reader.rest(), version);
     REQUIRE(response.has_value());
     return std::move(*response);
   }

@@ -6,7 +6,8 @@
 namespace faultline {
 namespace {
 
-const std::map<std::string, std::string> small_segments{{"segment.bytes", "256"}, {"file.delete.delay.ms", "500"}};
+const std::map<std::string, std::string> small_segments{{"segment.bytes", "256"},
+                                                        {"file.delete.delay.ms", "500"}};
 const std::vector<std::string> fresh{"new 1", "new 2", "new 3"};
 
 void recreate_during(const std::function<void(RawClient&)>& start_work) {
@@ -20,14 +21,16 @@ void recreate_during(const std::function<void(RawClient&)>& start_work) {
       RawClient client(env);
       REQUIRE(create_topic(client, "t", 1, small_segments) == ErrorCode::none);
       for (int n = 0; n < 12; ++n)
-        REQUIRE(produce(client, "t", 0, batch_of({std::string(100, 'o')})).error_code == ErrorCode::none);
+        REQUIRE(produce(client, "t", 0, batch_of({std::string(100, 'o')})).error_code ==
+                ErrorCode::none);
       broker.world.disk(broker.broker).metadata_time = {1ms, 40ms, 1s};
       broker.world.disk(broker.broker).sync_time = {5ms, 0ms, 5ms};
       start_work(busy);
       REQUIRE(sleep_until(env.clock.now() + i * 3ms).has_value());
       REQUIRE(delete_topic(client, "t") == ErrorCode::none);
       REQUIRE(create_topic(client, "t", 1, small_segments) == ErrorCode::none);
-      for (const std::string& value : fresh) REQUIRE(produce(client, "t", 0, batch_of({value})).error_code == ErrorCode::none);
+      for (const std::string& value : fresh)
+        REQUIRE(produce(client, "t", 0, batch_of({value})).error_code == ErrorCode::none);
       // What the old log put off has happened by then.
       REQUIRE(sleep_until(env.clock.now() + 30s).has_value());
       REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == fresh);
@@ -46,7 +49,8 @@ void recreate_during(const std::function<void(RawClient&)>& start_work) {
 
 TEST_CASE("re-create: records that are being written belong to the old topic") {
   recreate_during([](RawClient& busy) {
-    for (int n = 0; n < 12; ++n) busy.send(produce_request("t", 0, batch_of({std::string(100, 'o')})), newest_produce);
+    for (int n = 0; n < 12; ++n)
+      busy.send(produce_request("t", 0, batch_of({std::string(100, 'o')})), newest_produce);
   });
 }
 

@@ -15,7 +15,8 @@ void let_pass(Env& env, Duration time) { sleep_until(after(env.clock.now(), time
 
 /// An idempotent producer of the partition t-0. Each batch has one record.
 struct NumberingProducer {
-  explicit NumberingProducer(RawClient& client) : id(client.call(protocol::InitProducerIdRequest{}, 4).producer_id) {}
+  explicit NumberingProducer(RawClient& client)
+      : id(client.call(protocol::InitProducerIdRequest{}, 4).producer_id) {}
 
   Slice batch(std::int32_t sequence, std::size_t bytes = 1) const {
     protocol::BatchOptions options;
@@ -24,13 +25,16 @@ struct NumberingProducer {
     options.base_sequence = sequence;
     return batch_of({std::string(bytes, 'x')}, 1'700'000'000'000, options);
   }
-  ErrorCode send(RawClient& client, std::int32_t sequence) const { return produce(client, "t", 0, batch(sequence)).error_code; }
+  ErrorCode send(RawClient& client, std::int32_t sequence) const {
+    return produce(client, "t", 0, batch(sequence)).error_code;
+  }
 
   std::int64_t id;
 };
 
 /// Requires: batch 1 of `known` and batch 0 of `fresh` were refused, and the cause has ended.
-void check_order_is_kept(RawClient& client, const NumberingProducer& known, const NumberingProducer& fresh) {
+void check_order_is_kept(RawClient& client, const NumberingProducer& known,
+                         const NumberingProducer& fresh) {
   CHECK(known.send(client, 2) == deferred_code);
   CHECK(fresh.send(client, 1) == deferred_code);
   for (const std::int32_t sequence : {1, 2}) CHECK(known.send(client, sequence) == ErrorCode::none);
@@ -38,7 +42,9 @@ void check_order_is_kept(RawClient& client, const NumberingProducer& known, cons
   CHECK(known.send(client, 4) == ErrorCode::out_of_order_sequence_number);
 }
 
-void fill_disk(sim::World& world, sim::NodeId node) { world.disk(node).capacity_bytes = world.disk_used_bytes(node); }
+void fill_disk(sim::World& world, sim::NodeId node) {
+  world.disk(node).capacity_bytes = world.disk_used_bytes(node);
+}
 
 ErrorCode create_on_all(RawClient& client, const std::string& min_insync_replicas) {
   protocol::CreateTopicsRequest request;
@@ -54,7 +60,9 @@ ErrorCode create_on_all(RawClient& client, const std::string& min_insync_replica
 
 }  // namespace
 
-TEST_CASE("refusal: on a full disk all batches in flight get the same error, and keep their order afterwards") {
+TEST_CASE(
+    "refusal: on a full disk all batches in flight get the same error, and keep their order "
+    "afterwards") {
   BrokerWorld broker;
   broker.world.disk(broker.broker).capacity_bytes = 1 << 20;
   broker.crash_and_restart();
@@ -67,8 +75,10 @@ TEST_CASE("refusal: on a full disk all batches in flight get the same error, and
 
     fill_disk(broker.world, broker.broker);
     let_pass(env, 3s);
-    for (const std::int32_t sequence : {1, 2}) CHECK(known.send(client, sequence) == ErrorCode::kafka_storage_error);
-    for (const std::int32_t sequence : {0, 1}) CHECK(fresh.send(client, sequence) == ErrorCode::kafka_storage_error);
+    for (const std::int32_t sequence : {1, 2})
+      CHECK(known.send(client, sequence) == ErrorCode::kafka_storage_error);
+    for (const std::int32_t sequence : {0, 1})
+      CHECK(fresh.send(client, sequence) == ErrorCode::kafka_storage_error);
     CHECK(known.send(client, 0) == ErrorCode::none);
 
     broker.world.disk(broker.broker).capacity_bytes = 4 << 20;
@@ -77,7 +87,9 @@ TEST_CASE("refusal: on a full disk all batches in flight get the same error, and
   });
 }
 
-TEST_CASE("refusal: a batch that the log takes back keeps its turn, even if its request waits for no response") {
+TEST_CASE(
+    "refusal: a batch that the log takes back keeps its turn, even if its request waits for no "
+    "response") {
   BrokerConfig config = test_config();
   config.disk_reserve_bytes = 0;
   BrokerWorld broker(config);
@@ -102,7 +114,9 @@ TEST_CASE("refusal: a batch that the log takes back keeps its turn, even if its 
   });
 }
 
-TEST_CASE("refusal: a first batch that came before its topic is not overtaken, unless the broker is to be like Kafka") {
+TEST_CASE(
+    "refusal: a first batch that came before its topic is not overtaken, unless the broker is to "
+    "be like Kafka") {
   BrokerConfig config = test_config();
   config.own.defers_after_refusal = GENERATE(true, false);
   const bool has_other_records = GENERATE(true, false);
@@ -112,16 +126,20 @@ TEST_CASE("refusal: a first batch that came before its topic is not overtaken, u
     const NumberingProducer producer(client);
     REQUIRE(producer.send(client, 0) == ErrorCode::unknown_topic_or_partition);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
-    if (has_other_records) REQUIRE(produce(client, "t", 0, batch_of({"other"})).error_code == ErrorCode::none);
+    if (has_other_records)
+      REQUIRE(produce(client, "t", 0, batch_of({"other"})).error_code == ErrorCode::none);
 
     const bool defers = config.own.defers_after_refusal;
     CHECK(producer.send(client, 1) == (defers ? deferred_code : ErrorCode::none));
-    CHECK(producer.send(client, 0) == (defers ? ErrorCode::none : ErrorCode::out_of_order_sequence_number));
+    CHECK(producer.send(client, 0) ==
+          (defers ? ErrorCode::none : ErrorCode::out_of_order_sequence_number));
     CHECK(producer.send(client, 1) == ErrorCode::none);
   });
 }
 
-TEST_CASE("refusal: a producer goes on with its sequence in a topic that was made again, and after its records were deleted") {
+TEST_CASE(
+    "refusal: a producer goes on with its sequence in a topic that was made again, and after its "
+    "records were deleted") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -133,7 +151,8 @@ TEST_CASE("refusal: a producer goes on with its sequence in a topic that was mad
 
     REQUIRE(delete_records(client, "t", 1).error_code == ErrorCode::none);
     CHECK(producer.send(client, 41) == ErrorCode::none);
-    CHECK(NumberingProducer(client).send(client, 7) == ErrorCode::none);  // as one whose state has expired
+    // as one whose state has expired
+    CHECK(NumberingProducer(client).send(client, 7) == ErrorCode::none);
   });
 }
 
@@ -158,7 +177,9 @@ TEST_CASE("refusal: batches keep their order after too few in-sync replicas") {
   });
 }
 
-TEST_CASE("refusal: a new leader waits for the batches that it has refused, and for a first one that went to the old leader") {
+TEST_CASE(
+    "refusal: a new leader waits for the batches that it has refused, and for a first one that "
+    "went to the old leader") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient old_leader(env, ClusterWorld::address(1));
@@ -177,11 +198,15 @@ TEST_CASE("refusal: a new leader waits for the batches that it has refused, and 
   });
 }
 
-TEST_CASE("refusal: a follower that cannot write leaves the in-sync set within two seconds, and comes back") {
+TEST_CASE(
+    "refusal: a follower that cannot write leaves the in-sync set within two seconds, and comes "
+    "back") {
   const bool has_reserve = GENERATE(true, false);
   const bool has_log = GENERATE(true, false);
   CAPTURE(has_reserve, has_log);
-  ClusterWorld cluster(brokers, [&](BrokerConfig& config) { config.disk_reserve_bytes = has_reserve ? 1 << 20 : 0; });
+  ClusterWorld cluster(brokers, [&](BrokerConfig& config) {
+    config.disk_reserve_bytes = has_reserve ? 1 << 20 : 0;
+  });
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
     const auto capacity = cluster.world.disk(cluster.node(3)).capacity_bytes;

@@ -5,9 +5,12 @@
 
 namespace faultline {
 
-TEST_CASE("repair: a consumer gets from a damaged replica what another one has, a broker that repairs is refused") {
+TEST_CASE(
+    "repair: a consumer gets from a damaged replica what another one has, a broker that repairs is "
+    "refused") {
   ClusterWorld cluster(brokers);
-  const std::string value(10'000, 'x');  // so that the flipped bit is in it, and not in what recovery looks at
+  // so that the flipped bit is in it, and not in what recovery looks at
+  const std::string value(10'000, 'x');
   std::int32_t damaged = 0;
   Uuid topic_id;
   cluster.as_client([&](Env& env) {

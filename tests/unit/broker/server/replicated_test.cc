@@ -31,7 +31,8 @@ void eventually(Env& env, const std::function<bool()>& holds, Duration limit = 6
   }
 }
 
-protocol::DescribeConfigsResponse::Resource::Config described(RawClient& client, std::int8_t type, const std::string& name,
+protocol::DescribeConfigsResponse::Resource::Config described(RawClient& client, std::int8_t type,
+                                                              const std::string& name,
                                                               const std::string& key) {
   protocol::DescribeConfigsRequest request;
   request.resources = {{type, name, std::vector<std::string>{key}}};
@@ -59,12 +60,15 @@ TEST_CASE("cluster: whichever broker is asked for a change, it shows it with its
       REQUIRE(set_config(client, topic, "retention.ms", "12345") == ErrorCode::none);
       REQUIRE(config_of(client, topic, "retention.ms") == "12345");
       REQUIRE(delete_topic(client, topic) == ErrorCode::none);
-      REQUIRE(metadata_of(client, {topic}).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+      REQUIRE(metadata_of(client, {topic}).topics.at(0).error_code ==
+              ErrorCode::unknown_topic_or_partition);
     }
   });
 }
 
-TEST_CASE("cluster: a topic that is made on demand has default.replication.factor replicas, and leaders in the next response") {
+TEST_CASE(
+    "cluster: a topic that is made on demand has default.replication.factor replicas, and leaders "
+    "in the next response") {
   ClusterWorld cluster(brokers, [](BrokerConfig& config) {
     config.default_replication_factor = 2;
     config.num_partitions = 3;
@@ -84,7 +88,9 @@ TEST_CASE("cluster: a topic that is made on demand has default.replication.facto
   });
 }
 
-TEST_CASE("cluster: a client that produces to the wrong broker is told which one leads, and where it is") {
+TEST_CASE(
+    "cluster: a client that produces to the wrong broker is told which one leads, and where it "
+    "is") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient any(env, ClusterWorld::address(1));
@@ -92,9 +98,11 @@ TEST_CASE("cluster: a client that produces to the wrong broker is told which one
     const auto partition = partition_of(any, "t");
     const std::int32_t wrong = other_than(partition.leader_id);
     RawClient client(env, ClusterWorld::address(wrong));
-    eventually(env, [&] { return metadata_of(client, {"t"}).topics.at(0).error_code == ErrorCode::none; });
+    eventually(
+        env, [&] { return metadata_of(client, {"t"}).topics.at(0).error_code == ErrorCode::none; });
     for (const std::int16_t acks : {std::int16_t{1}, std::int16_t{-1}}) {
-      const auto response = client.call(produce_request("t", 0, batch_of({"x"}), acks), newest_produce);
+      const auto response =
+          client.call(produce_request("t", 0, batch_of({"x"}), acks), newest_produce);
       REQUIRE(only(response).error_code == ErrorCode::not_leader_or_follower);
       REQUIRE(only(response).current_leader.leader_id == partition.leader_id);
       REQUIRE(only(response).current_leader.leader_epoch == partition.leader_epoch);
@@ -109,7 +117,9 @@ TEST_CASE("cluster: a client that produces to the wrong broker is told which one
   });
 }
 
-TEST_CASE("cluster: an old consumer reads from the leader only; one that knows an old epoch is told who leads now") {
+TEST_CASE(
+    "cluster: an old consumer reads from the leader only; one that knows an old epoch is told who "
+    "leads now") {
   ClusterWorld cluster(brokers);
   std::int32_t old_leader = 0;
   cluster.as_client([&](Env& env) {
@@ -120,13 +130,18 @@ TEST_CASE("cluster: an old consumer reads from the leader only; one that knows a
     produce_to_leader(env, leader, "t", "x");
     RawClient follower(env, ClusterWorld::address(other_than(old_leader)));
     constexpr Version before_racks = 10;
-    REQUIRE(only(follower.call(fetch_request("t", 0, 0), before_racks)).error_code == ErrorCode::not_leader_or_follower);
-    REQUIRE(values_of(leader.call(fetch_request("t", 0, 0), before_racks)) == std::vector<std::string>{"x"});
+    REQUIRE(only(follower.call(fetch_request("t", 0, 0), before_racks)).error_code ==
+            ErrorCode::not_leader_or_follower);
+    REQUIRE(values_of(leader.call(fetch_request("t", 0, 0), before_racks)) ==
+            std::vector<std::string>{"x"});
   });
   cluster.crash(old_leader);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(other_than(old_leader)));
-    eventually(env, [&] { return partition_of(client, "t").leader_id != old_leader && partition_of(client, "t").leader_id > 0; });
+    eventually(env, [&] {
+      return partition_of(client, "t").leader_id != old_leader &&
+             partition_of(client, "t").leader_id > 0;
+    });
     const auto topic = metadata_of(client, {"t"}).topics.at(0);
     const std::int32_t leader_id = topic.partitions.at(0).leader_id;
     REQUIRE(topic.partitions.at(0).leader_epoch > 0);
@@ -143,7 +158,9 @@ TEST_CASE("cluster: an old consumer reads from the leader only; one that knows a
   });
 }
 
-TEST_CASE("cluster: a new leader does not tell where the log ends before it knows what has been told (KIP-207)") {
+TEST_CASE(
+    "cluster: a new leader does not tell where the log ends before it knows what has been told "
+    "(KIP-207)") {
   constexpr std::int32_t many = 5;
   ClusterWorld cluster(many);
   std::vector<std::int32_t> replicas;
@@ -164,8 +181,8 @@ TEST_CASE("cluster: a new leader does not tell where the log ends before it know
     produce_to_leader(env, leader, "t", "x");
   });
   // The last replica is in the in-sync set, and alive, but out of reach of the others.
-  const sim::NetworkPartition cut =
-      cluster.world.partition({cluster.node(replicas[0]), cluster.node(replicas[1])}, {cluster.node(replicas[2])});
+  const sim::NetworkPartition cut = cluster.world.partition(
+      {cluster.node(replicas[0]), cluster.node(replicas[1])}, {cluster.node(replicas[2])});
   cluster.as_client([&](Env& env) {
     RawClient leader(env, ClusterWorld::address(replicas[0]));
     REQUIRE(produce(leader, "t", 0, batch_of({"y"}), 1).error_code == ErrorCode::none);
@@ -175,7 +192,9 @@ TEST_CASE("cluster: a new leader does not tell where the log ends before it know
   cluster.as_client([&](Env& env) {
     RawClient next(env, ClusterWorld::address(replicas[1]));
     eventually(env, [&] { return partition_of(next, "t").leader_id == replicas[1]; });
-    eventually(env, [&] { return list_offset(next, "t", -1).error_code != ErrorCode::not_leader_or_follower; });
+    eventually(env, [&] {
+      return list_offset(next, "t", -1).error_code != ErrorCode::not_leader_or_follower;
+    });
     REQUIRE(list_offset(next, "t", -1, -1, 8).error_code == ErrorCode::offset_not_available);
     REQUIRE(list_offset(next, "t", -1, -1, 5).error_code == ErrorCode::offset_not_available);
     REQUIRE(list_offset(next, "t", -1, -1, 4).error_code == ErrorCode::leader_not_available);
@@ -188,7 +207,9 @@ TEST_CASE("cluster: a new leader does not tell where the log ends before it know
   });
 }
 
-TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline, and acks=all needs min.insync.replicas") {
+TEST_CASE(
+    "cluster: a broker that is gone is not listed, what it held is offline, and acks=all needs "
+    "min.insync.replicas") {
   ClusterWorld cluster(brokers);
   std::int32_t gone = 0;
   std::int32_t leader_id = 0;
@@ -212,7 +233,8 @@ TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline
     protocol::DescribeTopicPartitionsRequest page;
     page.topics.push_back({"t"});
     client.send(page, 0);
-    const auto told = client.receive<protocol::DescribeTopicPartitionsResponse>(0).topics.at(0).partitions.at(0);
+    const auto told =
+        client.receive<protocol::DescribeTopicPartitionsResponse>(0).topics.at(0).partitions.at(0);
     REQUIRE(told.eligible_leader_replicas == std::vector<std::int32_t>{gone});
 
     protocol::DescribeClusterRequest describe;
@@ -222,21 +244,27 @@ TEST_CASE("cluster: a broker that is gone is not listed, what it held is offline
     REQUIRE(all.size() == 3);
     for (const auto& broker : all) REQUIRE(broker.is_fenced == (broker.broker_id == gone));
 
-    REQUIRE(produce(client, "t", 0, batch_of({"y"}), -1).error_code == ErrorCode::not_enough_replicas);
+    REQUIRE(produce(client, "t", 0, batch_of({"y"}), -1).error_code ==
+            ErrorCode::not_enough_replicas);
     REQUIRE(produce(client, "t", 0, batch_of({"z"}), 1).error_code == ErrorCode::none);
     // No consumer can read it before enough replicas have it.
-    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"x"});
+    REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) ==
+            std::vector<std::string>{"x"});
   });
   cluster.start(gone);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(leader_id));
-    eventually(env, [&] { return produce(client, "t", 0, batch_of({"y"}), -1).error_code == ErrorCode::none; });
+    eventually(env, [&] {
+      return produce(client, "t", 0, batch_of({"y"}), -1).error_code == ErrorCode::none;
+    });
     REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)).size() == 3);
     REQUIRE(partition_of(client, "t").offline_replicas.empty());
   });
 }
 
-TEST_CASE("cluster: a broker that ends since a log has failed responds to requests that wait for another of its partitions") {
+TEST_CASE(
+    "cluster: a broker that ends since a log has failed responds to requests that wait for another "
+    "of its partitions") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
@@ -251,7 +279,8 @@ TEST_CASE("cluster: a broker that ends since a log has failed responds to reques
     for (const auto& partition : metadata.topics.at(0).partitions) {
       led[partition.leader_id].push_back(partition.partition_index);
     }
-    const auto two = std::ranges::find_if(led, [](const auto& entry) { return entry.second.size() > 1; });
+    const auto two =
+        std::ranges::find_if(led, [](const auto& entry) { return entry.second.size() > 1; });
     REQUIRE(two != led.end());
     const std::int32_t id = two->first;
     const std::int32_t failing = two->second.at(0);
@@ -268,19 +297,24 @@ TEST_CASE("cluster: a broker that ends since a log has failed responds to reques
     waiting.send(produce_request("t", other, batch_of({"x"}), -1, timeout_ms), newest_produce);
     cluster.world.fail_next_sync(cluster.node(id), "t-" + std::to_string(failing) + "/");
     RawClient unlucky(env, ClusterWorld::address(id));
-    REQUIRE(produce(unlucky, "t", failing, batch_of({"y"})).error_code == ErrorCode::kafka_storage_error);
+    REQUIRE(produce(unlucky, "t", failing, batch_of({"y"})).error_code ==
+            ErrorCode::kafka_storage_error);
     const Time failed = env.clock.now();
-    REQUIRE(only(waiting.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::not_leader_or_follower);
+    REQUIRE(only(waiting.receive<protocol::ProduceResponse>(newest_produce)).error_code ==
+            ErrorCode::not_leader_or_follower);
     REQUIRE(env.clock.now() - failed < 10s);
   });
 }
 
-TEST_CASE("cluster: a default that is set for all brokers is in force on each of them, and one for a broker only there") {
+TEST_CASE(
+    "cluster: a default that is set for all brokers is in force on each of them, and one for a "
+    "broker only there") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::address(1));
     REQUIRE(create_replicated(client, "t") == ErrorCode::none);
-    const auto set_default = [&](const std::string& broker, const std::string& key, const std::string& value) {
+    const auto set_default = [&](const std::string& broker, const std::string& key,
+                                 const std::string& value) {
       protocol::IncrementalAlterConfigsRequest request;
       request.resources = {{broker_resource, broker, {{key, 0, value}}}};
       return client.call(request, 1).responses.at(0).error_code;
@@ -293,9 +327,12 @@ TEST_CASE("cluster: a default that is set for all brokers is in force on each of
       RawClient each(env, ClusterWorld::address(id));
       const std::string expected = id == 2 ? "777" : "12345";
       const std::int8_t source = id == 2 ? 2 : 3;
-      eventually(env, [&] { return described(each, topic_resource, "t", "retention.ms").value == expected; });
+      eventually(env, [&] {
+        return described(each, topic_resource, "t", "retention.ms").value == expected;
+      });
       REQUIRE(described(each, topic_resource, "t", "retention.ms").config_source == source);
-      const auto of_broker = described(each, broker_resource, std::to_string(id), "log.retention.ms");
+      const auto of_broker =
+          described(each, broker_resource, std::to_string(id), "log.retention.ms");
       REQUIRE(of_broker.value == expected);
       REQUIRE(of_broker.config_source == source);
       REQUIRE_FALSE(of_broker.read_only);
@@ -309,7 +346,9 @@ TEST_CASE("cluster: a default that is set for all brokers is in force on each of
   });
 }
 
-TEST_CASE("cluster: a controller's port serves the controllers' APIs and closes the connection on the others") {
+TEST_CASE(
+    "cluster: a controller's port serves the controllers' APIs and closes the connection on the "
+    "others") {
   ClusterWorld cluster(brokers);
   cluster.as_client([&](Env& env) {
     RawClient client(env, ClusterWorld::controller_address(1));
@@ -357,7 +396,9 @@ TEST_CASE("cluster: a broker that waits for a decision of the controller is not 
   });
 }
 
-TEST_CASE("cluster: a broker whose quorum is lost refuses changes in time, still responds, and can be stopped") {
+TEST_CASE(
+    "cluster: a broker whose quorum is lost refuses changes in time, still responds, and can be "
+    "stopped") {
   ClusterWorld cluster(brokers);
   cluster.crash(2);
   cluster.crash(3);
@@ -373,12 +414,14 @@ TEST_CASE("cluster: a broker whose quorum is lost refuses changes in time, still
     CAPTURE(to_string(code));
     REQUIRE((code == ErrorCode::request_timed_out || code == ErrorCode::not_controller));
     REQUIRE(env.clock.now() - begin < 5s);
-    REQUIRE(metadata_of(client, {"t"}).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(metadata_of(client, {"t"}).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
     // Clients ask again after this, and give up what they have for the topic after most others.
     protocol::MetadataRequest creating;
     creating.topics.emplace().push_back({{}, "on-demand"});
     creating.allow_auto_topic_creation = true;
-    REQUIRE(client.call(creating, 12).topics.at(0).error_code == ErrorCode::unknown_topic_or_partition);
+    REQUIRE(client.call(creating, 12).topics.at(0).error_code ==
+            ErrorCode::unknown_topic_or_partition);
   });
   REQUIRE(cluster.stop(1, 30s).has_value());
 }

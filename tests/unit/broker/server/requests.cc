@@ -9,16 +9,18 @@ constexpr std::int32_t timeout_ms = 30'000;
 
 }  // namespace
 
-Slice batch_of(const std::vector<std::string>& values, std::int64_t timestamp_ms, const protocol::BatchOptions& options) {
+Slice batch_of(const std::vector<std::string>& values, std::int64_t timestamp_ms,
+               const protocol::BatchOptions& options) {
   protocol::BatchBuilder builder(options);
-  for (const std::string& value : values) builder.append(timestamp_ms, std::nullopt, as_bytes(value));
+  for (const std::string& value : values)
+    builder.append(timestamp_ms, std::nullopt, as_bytes(value));
   Result<Slice> batch = std::move(builder).build();
   REQUIRE(batch.has_value());
   return *batch;
 }
 
-protocol::ProduceRequest produce_request(const std::string& topic, std::int32_t partition, Slice batch, std::int16_t acks,
-                                         std::int32_t timeout_ms) {
+protocol::ProduceRequest produce_request(const std::string& topic, std::int32_t partition,
+                                         Slice batch, std::int16_t acks, std::int32_t timeout_ms) {
   protocol::ProduceRequest request;
   request.acks = acks;
   request.timeout_ms = timeout_ms;
@@ -32,12 +34,14 @@ protocol::ProduceResponse::Topic::Partition only(const protocol::ProduceResponse
   return response.responses[0].partition_responses[0];
 }
 
-protocol::ProduceResponse::Topic::Partition produce(RawClient& client, const std::string& topic, std::int32_t partition,
-                                                    Slice batch, std::int16_t acks, Version version) {
+protocol::ProduceResponse::Topic::Partition produce(RawClient& client, const std::string& topic,
+                                                    std::int32_t partition, Slice batch,
+                                                    std::int16_t acks, Version version) {
   return only(client.call(produce_request(topic, partition, std::move(batch), acks), version));
 }
 
-protocol::FetchRequest::Topic::Partition at_offset(std::int32_t partition, std::int64_t offset, const FetchLimits& limits) {
+protocol::FetchRequest::Topic::Partition at_offset(std::int32_t partition, std::int64_t offset,
+                                                   const FetchLimits& limits) {
   protocol::FetchRequest::Topic::Partition wanted;
   wanted.partition = partition;
   wanted.fetch_offset = offset;
@@ -45,8 +49,8 @@ protocol::FetchRequest::Topic::Partition at_offset(std::int32_t partition, std::
   return wanted;
 }
 
-protocol::FetchRequest fetch_request(const std::string& topic, std::int32_t partition, std::int64_t offset,
-                                     const FetchLimits& limits) {
+protocol::FetchRequest fetch_request(const std::string& topic, std::int32_t partition,
+                                     std::int64_t offset, const FetchLimits& limits) {
   protocol::FetchRequest request;
   request.max_wait_ms = limits.max_wait_ms;
   request.min_bytes = limits.min_bytes;
@@ -73,7 +77,8 @@ std::vector<std::string> values_of(const protocol::Records& records) {
     REQUIRE((*batch)->crc_matches());
     const Result<std::vector<protocol::Record>> read = protocol::read_records(**batch);
     REQUIRE(read.has_value());
-    for (const protocol::Record& record : *read) values.emplace_back(as_text(record.value->bytes()));
+    for (const protocol::Record& record : *read)
+      values.emplace_back(as_text(record.value->bytes()));
   }
   REQUIRE(batches.rest().empty());
   return values;
@@ -109,7 +114,8 @@ ErrorCode grow_topic(RawClient& client, const std::string& topic, std::int32_t p
   return client.call(request, 3).results.at(0).error_code;
 }
 
-ErrorCode set_config(RawClient& client, const std::string& topic, const std::string& key, const std::string& value) {
+ErrorCode set_config(RawClient& client, const std::string& topic, const std::string& key,
+                     const std::string& value) {
   protocol::IncrementalAlterConfigsRequest request;
   request.resources = {{topic_resource, topic, {{key, 0, value}}}};
   return client.call(request, 1).responses.at(0).error_code;
@@ -123,15 +129,17 @@ std::string config_of(RawClient& client, const std::string& topic, const std::st
   return response.results.at(0).configs.at(0).value.value();
 }
 
-protocol::DeleteRecordsResponse::Topic::Partition delete_records(RawClient& client, const std::string& topic,
+protocol::DeleteRecordsResponse::Topic::Partition delete_records(RawClient& client,
+                                                                 const std::string& topic,
                                                                  std::int64_t offset) {
   protocol::DeleteRecordsRequest request;
   request.topics = {{topic, {{0, offset}}}};
   return client.call(request, 2).topics.at(0).partitions.at(0);
 }
 
-protocol::ListOffsetsResponse::Topic::Partition list_offset(RawClient& client, const std::string& topic, std::int64_t timestamp,
-                                                            std::int32_t leader_epoch, Version version, std::int32_t partition) {
+protocol::ListOffsetsResponse::Topic::Partition list_offset(
+    RawClient& client, const std::string& topic, std::int64_t timestamp, std::int32_t leader_epoch,
+    Version version, std::int32_t partition) {
   protocol::ListOffsetsRequest request;
   request.replica_id = -1;
   request.topics = {{topic, {{partition, leader_epoch, timestamp}}}};
@@ -157,7 +165,8 @@ std::string describe_all(RawClient& client) {
       const std::int64_t end = list_offset(client, *topic.name, latest, -1, 8, index).offset;
       all += " " + std::to_string(start) + ".." + std::to_string(end) + ":";
       if (start < end) {
-        for (const std::string& value : values_of(client.call(fetch_request(*topic.name, index, start), fetch_by_name)))
+        for (const std::string& value :
+             values_of(client.call(fetch_request(*topic.name, index, start), fetch_by_name)))
           all += " " + value;
       }
       all += "]";

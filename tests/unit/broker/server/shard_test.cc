@@ -7,7 +7,8 @@
 namespace faultline {
 namespace {
 
-/// Three brokers, the topic "t", and one partition of offsets. Each call is one request of a new client.
+/// Three brokers, the topic "t", and one partition of offsets. Each call is one request of a new
+/// client.
 struct ShardWorld {
   explicit ShardWorld(std::int32_t replicas = 3)
       : cluster(3, [replicas](BrokerConfig& config) {
@@ -20,11 +21,14 @@ struct ShardWorld {
   template <class Request>
   client::ResponseTo<Request> call(std::int32_t broker, const Request& request, Version version) {
     client::ResponseTo<Request> response;
-    cluster.as_client([&](Env& env) { response = RawClient(env, ClusterWorld::address(broker)).call(request, version); });
+    cluster.as_client([&](Env& env) {
+      response = RawClient(env, ClusterWorld::address(broker)).call(request, version);
+    });
     return response;
   }
   protocol::FindCoordinatorResponse find(std::int32_t broker) {
-    protocol::FindCoordinatorResponse found = call(broker, protocol::FindCoordinatorRequest{"g", 0, {}}, 3);
+    protocol::FindCoordinatorResponse found =
+        call(broker, protocol::FindCoordinatorRequest{"g", 0, {}}, 3);
     cluster.world.run_for(1s);
     return found;
   }
@@ -55,20 +59,24 @@ TEST_CASE("coordinator: a key's partition follows Java's hash of its UTF-16 unit
   CHECK(coordinator::partition_of_key("\xC3z", all) == 0xFFFD * 31 + 'z');
 }
 
-TEST_CASE("coordinator: with too few brokers there is no internal topic, and the client learns why") {
+TEST_CASE(
+    "coordinator: with too few brokers there is no internal topic, and the client learns why") {
   const protocol::FindCoordinatorResponse found = ShardWorld(4).find(1);
   CHECK(found.error_code == ErrorCode::coordinator_not_available);
   CHECK_THAT(*found.error_message, Catch::Contains("replication factor 4"));
 }
 
-TEST_CASE("coordinator: one that is cut off neither commits nor serves old offsets, and its successor has all") {
+TEST_CASE(
+    "coordinator: one that is cut off neither commits nor serves old offsets, and its successor "
+    "has all") {
   ShardWorld shards;
   ClusterWorld& cluster = shards.cluster;
   const std::int32_t first = shards.find(1).node_id;
   const std::int32_t other = first % 3 + 1;
   CHECK(shards.commit(other, 1) == ErrorCode::not_coordinator);
   CHECK(shards.commit(first, 1) == ErrorCode::none);
-  cluster.world.partition({cluster.node(first)}, {cluster.node(other), cluster.node(other % 3 + 1)});
+  cluster.world.partition({cluster.node(first)},
+                          {cluster.node(other), cluster.node(other % 3 + 1)});
   cluster.world.run_for(10s);
   const std::int32_t second = shards.find(other).node_id;
   REQUIRE(second != first);
@@ -88,7 +96,8 @@ TEST_CASE("coordinator: a commit that a full disk takes back is forgotten") {
   sim::World& world = shards.cluster.world;
   const sim::NodeId node = shards.cluster.node(broker);
   CHECK(shards.commit(broker, 1) == ErrorCode::none);
-  const std::uint64_t capacity = std::exchange(world.disk(node).capacity_bytes, world.disk_used_bytes(node));
+  const std::uint64_t capacity =
+      std::exchange(world.disk(node).capacity_bytes, world.disk_used_bytes(node));
   CHECK(shards.commit(broker, 2) == ErrorCode::not_coordinator);
   world.disk(node).capacity_bytes = capacity;
   world.run_for(1s);
@@ -102,7 +111,8 @@ TEST_CASE("produce: version 13 finds a topic by its id, and not the way into an 
   const auto produce_to = [&](const Uuid& id) {
     protocol::ProduceRequest request = produce_request("", 0, batch_of({"a"}));
     request.topic_data[0].topic_id = id;
-    const protocol::ProduceResponse response = shards.call(image.topic("t")->partitions[0].leader, request, 13);
+    const protocol::ProduceResponse response =
+        shards.call(image.topic("t")->partitions[0].leader, request, 13);
     CHECK(response.responses.at(0).topic_id == id);
     return only(response).error_code;
   };

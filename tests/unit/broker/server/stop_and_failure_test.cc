@@ -14,7 +14,9 @@ bool traced(const sim::World& world, std::string_view event, std::string_view pa
 
 }  // namespace
 
-TEST_CASE("stop: each received request gets a response, nothing is lost, and the next start finds its logs clean") {
+TEST_CASE(
+    "stop: each received request gets a response, nothing is lost, and the next start finds its "
+    "logs clean") {
   constexpr int requests = 10;
   BrokerWorld broker;
   int responded = 0;
@@ -22,10 +24,13 @@ TEST_CASE("stop: each received request gets a response, nothing is lost, and the
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {1s, 0ms, 1s};
-    for (int i = 0; i < requests; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
+    for (int i = 0; i < requests; ++i)
+      client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < requests; ++i) {
-      // Its leadership ends before its log is synced: then it is not known yet what becomes of the record.
-      const ErrorCode code = only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code;
+      // Its leadership ends before its log is synced: then it is not known yet what becomes of the
+      // record.
+      const ErrorCode code =
+          only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code;
       REQUIRE((code == ErrorCode::none || code == ErrorCode::not_leader_or_follower));
       ++responded;
     }
@@ -45,7 +50,9 @@ TEST_CASE("stop: each received request gets a response, nothing is lost, and the
   });
 }
 
-TEST_CASE("stop: the last response is followed by the end, and what was acknowledged with an offset is there") {
+TEST_CASE(
+    "stop: the last response is followed by the end, and what was acknowledged with an offset is "
+    "there") {
   constexpr int sent = 200;
   BrokerWorld broker;
   int responded = 0;
@@ -54,7 +61,8 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {100ms, 0ms, 100ms};
-    for (int i = 0; i < sent; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
+    for (int i = 0; i < sent; ++i)
+      client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     // The connection must close cleanly, because a reset would discard responses that are in
     // transit.
     for (; responded < sent; ++responded) {
@@ -64,8 +72,10 @@ TEST_CASE("stop: the last response is followed by the end, and what was acknowle
         return;
       }
       protocol::Reader reader(*frame);
-      REQUIRE(protocol::decode_response_header(reader, protocol::ApiKey::produce, newest_produce).has_value());
-      const auto response = protocol::decode<protocol::ProduceResponse>(reader.rest(), newest_produce);
+      REQUIRE(protocol::decode_response_header(reader, protocol::ApiKey::produce, newest_produce)
+                  .has_value());
+      const auto response =
+          protocol::decode<protocol::ProduceResponse>(reader.rest(), newest_produce);
       REQUIRE(response.has_value());
       stored += only(*response).error_code == ErrorCode::none;
     }
@@ -91,7 +101,8 @@ TEST_CASE("stop: neither idle connections nor long polls hold it up") {
   });
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
-    REQUIRE(only(client.call(fetch_request("t", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name)).records.empty());
+    REQUIRE(only(client.call(fetch_request("t", 0, 0, {.max_wait_ms = INT32_MAX}), fetch_by_name))
+                .records.empty());
     poll_has_response = true;
   });
   broker.spawn_client([&](Env& env) {
@@ -117,7 +128,8 @@ TEST_CASE("stop: a client that does not read its response holds it up for some s
   broker.spawn_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
-    REQUIRE(produce(client, "t", 0, batch_of({std::string(100'000, 'x')})).error_code == ErrorCode::none);
+    REQUIRE(produce(client, "t", 0, batch_of({std::string(100'000, 'x')})).error_code ==
+            ErrorCode::none);
     client.send(fetch_request("t", 0, 0), fetch_by_name);
     (void)sleep_until(env.clock.now() + 1h);
   });
@@ -151,7 +163,8 @@ TEST_CASE("stop: a process that was killed loses nothing that was written") {
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(create_topic(client, "t", 1, {{"flush.messages", "1000000"}}) == ErrorCode::none);
-    for (int i = 0; i < 10; ++i) REQUIRE(produce(client, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
+    for (int i = 0; i < 10; ++i)
+      REQUIRE(produce(client, "t", 0, batch_of({"x"})).error_code == ErrorCode::none);
   });
   broker.world.kill(broker.broker);
   broker.start();
@@ -161,9 +174,12 @@ TEST_CASE("stop: a process that was killed loses nothing that was written") {
   });
 }
 
-TEST_CASE("start: a broker that is a cluster of its own serves as soon as its disk lets it, without a pause on the way") {
+TEST_CASE(
+    "start: a broker that is a cluster of its own serves as soon as its disk lets it, without a "
+    "pause on the way") {
   BrokerWorld broker;
-  // What it waits for: some twenty syncs and renames, a handful of milliseconds here. A pause between two questions is 50 ms.
+  // What it waits for: some twenty syncs and renames, a handful of milliseconds here. A pause
+  // between two questions is 50 ms.
   REQUIRE(broker.world.now() < Time{} + 50ms);
   const Time before = broker.world.now();
   broker.crash_and_restart();
@@ -171,7 +187,8 @@ TEST_CASE("start: a broker that is a cluster of its own serves as soon as its di
 }
 
 TEST_CASE(
-    "failure: a disk that fails a sync ends the broker at once, not with its next heartbeat, and a restart brings it back") {
+    "failure: a disk that fails a sync ends the broker at once, not with its next heartbeat, and a "
+    "restart brings it back") {
   BrokerWorld broker;
   broker.as_client([&](Env& env) {
     RawClient client(env);
@@ -179,7 +196,8 @@ TEST_CASE(
     REQUIRE(produce(client, "t", 0, batch_of({"safe"})).error_code == ErrorCode::none);
     REQUIRE(produce(client, "t", 1, batch_of({"y"})).error_code == ErrorCode::none);
     broker.world.fail_next_sync(broker.broker, "t-0/");
-    REQUIRE(produce(client, "t", 0, batch_of({"lost"})).error_code == ErrorCode::kafka_storage_error);
+    REQUIRE(produce(client, "t", 0, batch_of({"lost"})).error_code ==
+            ErrorCode::kafka_storage_error);
   });
   // Heartbeats are 2 s apart.
   broker.run_until([&] { return broker.has_ended(); }, 500ms);
@@ -188,7 +206,8 @@ TEST_CASE(
   broker.as_client([&](Env& env) {
     RawClient client(env);
     REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)).front() == "safe");
-    REQUIRE(values_of(client.call(fetch_request("t", 1, 0), fetch_by_name)) == std::vector<std::string>{"y"});
+    REQUIRE(values_of(client.call(fetch_request("t", 1, 0), fetch_by_name)) ==
+            std::vector<std::string>{"y"});
     REQUIRE(produce(client, "t", 0, batch_of({"z"})).error_code == ErrorCode::none);
   });
 }
@@ -200,9 +219,11 @@ TEST_CASE("failure: requests that are in flight when a sync fails all get KAFKA_
     REQUIRE(create_topic(client, "t") == ErrorCode::none);
     broker.world.disk(broker.broker).sync_time = {100ms, 0ms, 100ms};
     broker.world.fail_next_sync(broker.broker, "t-0/");
-    for (int i = 0; i < 10; ++i) client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
+    for (int i = 0; i < 10; ++i)
+      client.send(produce_request("t", 0, batch_of({"x"})), newest_produce);
     for (int i = 0; i < 10; ++i) {
-      REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code == ErrorCode::kafka_storage_error);
+      REQUIRE(only(client.receive<protocol::ProduceResponse>(newest_produce)).error_code ==
+              ErrorCode::kafka_storage_error);
     }
     REQUIRE(list_offset(client, "t", -1).offset == 0);
   });
@@ -217,7 +238,8 @@ TEST_CASE("failure: a full disk refuses records, and takes them again when there
     broker.as_client([&](Env& env) {
       RawClient client(env);
       REQUIRE(create_topic(client, "t") == ErrorCode::none);
-      broker.world.disk(broker.broker).capacity_bytes = broker.world.disk_used_bytes(broker.broker) + 40'000;
+      broker.world.disk(broker.broker).capacity_bytes =
+          broker.world.disk_used_bytes(broker.broker) + 40'000;
       const auto try_one = [&](const std::string& value) {
         const auto response = produce(client, "t", 0, batch_of({value}));
         if (response.error_code == ErrorCode::none) acknowledged.push_back(value);
@@ -245,7 +267,9 @@ TEST_CASE("failure: a full disk refuses records, and takes them again when there
   }
 }
 
-TEST_CASE("failure: without a reserve, a change of the metadata waits on a full disk, and is made when there is space") {
+TEST_CASE(
+    "failure: without a reserve, a change of the metadata waits on a full disk, and is made when "
+    "there is space") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);
     sim::Options options;
@@ -270,7 +294,8 @@ TEST_CASE("failure: without a reserve, a change of the metadata waits on a full 
     if (seed % 2 == 0) broker.crash_and_restart();
     broker.as_client([&](Env& env) {
       RawClient client(env);
-      REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) == std::vector<std::string>{"x"});
+      REQUIRE(values_of(client.call(fetch_request("t", 0, 0), fetch_by_name)) ==
+              std::vector<std::string>{"x"});
       REQUIRE(create_topic(client, "u") == ErrorCode::topic_already_exists);
       REQUIRE(produce(client, "u", 0, batch_of({"x"})).error_code == ErrorCode::none);
     });
@@ -331,7 +356,9 @@ std::optional<ErrorCode> try_configure(RawClient& client) {
 
 }  // namespace
 
-TEST_CASE("failure: a change under which a sync fails is made or not; it is if that was acknowledged, and the next start goes on") {
+TEST_CASE(
+    "failure: a change under which a sync fails is made or not; it is if that was acknowledged, "
+    "and the next start goes on") {
   using Change = std::optional<ErrorCode> (*)(RawClient& client);
   for (const Change change : {try_create, try_delete, try_grow, try_configure}) {
     std::string before;

@@ -16,7 +16,8 @@ struct TlsAuthority {
   sim::World world{{}};
   Secrets& secrets = world.env(world.add_node("authority", {}, [](Env&) {})).secrets;
   WallTime start = world.options().wall_start;
-  tls::Identity identity = *tls::make_authority(secrets, {"authority", {}, start - 1h, start + 24h});
+  tls::Identity identity =
+      *tls::make_authority(secrets, {"authority", {}, start - 1h, start + 24h});
 };
 
 /// Returns: the hash of the run.
@@ -40,17 +41,18 @@ std::uint64_t fail_over_with_tls() {
   const tls::Identity alice = authority.issue("alice");
   cluster.as_client([&](Env& env) {
     client::ClusterConfig config{.bootstrap = {ClusterWorld::address(leader)}, .connection = {}};
-    config.connection.security =
-        std::make_shared<client::ClientSecurity>(*client::security_of({{"security.protocol", "SSL"},
-                                                                       {"ssl.ca.pem", authority.identity.certificate},
-                                                                       {"ssl.key.pem", alice.key},
-                                                                       {"ssl.certificate.pem", alice.certificate}}));
+    config.connection.security = std::make_shared<client::ClientSecurity>(
+        *client::security_of({{"security.protocol", "SSL"},
+                              {"ssl.ca.pem", authority.identity.certificate},
+                              {"ssl.key.pem", alice.key},
+                              {"ssl.certificate.pem", alice.certificate}}));
     client::Admin admin(env, config);
     CHECK(admin.describe_quorum(after(env.clock.now(), 10s))->voters.size() == 3);
   });
   cluster.world.tap().on_write = {};
   CHECK(wire.size() > 10'000);
-  CHECK(wire.find("cluster-under-test") == std::string::npos);  // each message of the quorum has the cluster's id
+  // each message of the quorum has the cluster's id
+  CHECK(wire.find("cluster-under-test") == std::string::npos);
   return cluster.world.hash();
 }
 

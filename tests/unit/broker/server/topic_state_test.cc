@@ -29,11 +29,14 @@ TopicState state_of(ClusterWorld& cluster, std::int32_t bootstrap) {
 
 }  // namespace
 
-TEST_CASE("admin: the state of a topic comes at once when a leader has died, and names its successor as soon as there is one") {
+TEST_CASE(
+    "admin: the state of a topic comes at once when a leader has died, and names its successor as "
+    "soon as there is one") {
   ClusterWorld cluster(brokers);
   cluster.as_client([](Env& env) {
     Admin admin(env, through(1));
-    const NewTopic topic{.name = "t", .partitions = 2, .replication_factor = brokers, .configs = {}};
+    const NewTopic topic{
+        .name = "t", .partitions = 2, .replication_factor = brokers, .configs = {}};
     REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
     ProducerConfig config;
     config.cluster = through(1);

@@ -16,7 +16,8 @@ void with_one_coordinator(BrokerConfig& config) {
 
 /// A producer with a transactional id, at its coordinator.
 struct Transactor {
-  Transactor(Env& world, const Endpoint& any) : env(world), node(find(env, any)), client(env, {node.host, 9092}) {
+  Transactor(Env& world, const Endpoint& any)
+      : env(world), node(find(env, any)), client(env, {node.host, 9092}) {
     create_topic(client, "t", 3);
     rest();
     init();
@@ -33,16 +34,20 @@ struct Transactor {
     epoch = response.producer_epoch;
   }
   std::vector<ErrorCode> add(const std::vector<std::int32_t>& partitions, Version version = 3) {
-    const auto response = client.call(protocol::AddPartitionsToTxnRequest{{}, "x", id, epoch, {{"t", partitions}}}, version);
+    const auto response = client.call(
+        protocol::AddPartitionsToTxnRequest{{}, "x", id, epoch, {{"t", partitions}}}, version);
     std::vector<ErrorCode> codes;
     for (const auto& result : response.results_by_topic_v3_and_below.at(0).results_by_partition)
       codes.push_back(result.partition_error_code);
     return codes;
   }
   protocol::ProduceRequest request(std::int32_t sequence, std::int32_t partition = 0) const {
-    protocol::ProduceRequest made = produce_request(
-        "t", partition,
-        batch_of({"v"}, 1000, {.producer_id = id, .producer_epoch = epoch, .base_sequence = sequence, .transactional = true}));
+    protocol::ProduceRequest made = produce_request("t", partition,
+                                                    batch_of({"v"}, 1000,
+                                                             {.producer_id = id,
+                                                              .producer_epoch = epoch,
+                                                              .base_sequence = sequence,
+                                                              .transactional = true}));
     made.transactional_id = "x";
     return made;
   }
@@ -54,7 +59,8 @@ struct Transactor {
     if (response.producer_id >= 0) epoch = response.producer_epoch;
     return response.error_code;
   }
-  protocol::FetchResponse::Topic::Partition read_committed(std::int64_t offset = 0, std::int32_t wait_ms = 500) {
+  protocol::FetchResponse::Topic::Partition read_committed(std::int64_t offset = 0,
+                                                           std::int32_t wait_ms = 500) {
     protocol::FetchRequest fetch = fetch_request("t", 0, offset, {.max_wait_ms = wait_ms});
     fetch.isolation_level = 1;
     return only(client.call(fetch, fetch_by_name));
@@ -86,7 +92,9 @@ void on_one_broker(const std::function<void(Transactor&)>& body, bool verifies =
 
 }  // namespace
 
-TEST_CASE("transactions: read_committed waits at an open transaction, and is told which ones were aborted") {
+TEST_CASE(
+    "transactions: read_committed waits at an open transaction, and is told which ones were "
+    "aborted") {
   on_one_broker([](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);
     const Time before = producer.env.clock.now();
@@ -101,20 +109,25 @@ TEST_CASE("transactions: read_committed waits at an open transaction, and is tol
     CHECK(producer.client.call(offsets, 8).topics.at(0).partitions.at(0).offset == 0);
 
     REQUIRE(producer.end(false) == ErrorCode::none);
-    REQUIRE(producer.write(0) == ErrorCode::none);  // at once: it waits for the marker inside the broker
+    // at once: it waits for the marker inside the broker
+    REQUIRE(producer.write(0) == ErrorCode::none);
     REQUIRE(producer.end(true) == ErrorCode::none);
     const auto second = producer.read_committed(2);
     CHECK(second.last_stable_offset == 4);
     CHECK(second.aborted_transactions.value().empty());
     const auto aborted = producer.read_committed().aborted_transactions.value();
     CHECK(aborted == decltype(aborted){{producer.id, 0}});
-    CHECK(!only(producer.client.call(fetch_request("t", 0, 0), fetch_by_name)).aborted_transactions);
+    CHECK(
+        !only(producer.client.call(fetch_request("t", 0, 0), fetch_by_name)).aborted_transactions);
   });
 }
 
-TEST_CASE("transactions: below Produce 12 a write is accepted only between AddPartitionsToTxn and the marker") {
+TEST_CASE(
+    "transactions: below Produce 12 a write is accepted only between AddPartitionsToTxn and the "
+    "marker") {
   on_one_broker([](Transactor& producer) {
-    CHECK(producer.add({0, 9}) == std::vector{ErrorCode::operation_not_attempted, ErrorCode::unknown_topic_or_partition});
+    CHECK(producer.add({0, 9}) ==
+          std::vector{ErrorCode::operation_not_attempted, ErrorCode::unknown_topic_or_partition});
     CHECK(producer.write(0, 10) == ErrorCode::invalid_txn_state);
     CHECK(producer.add({0}).at(0) == ErrorCode::none);
     CHECK(producer.write(0, 11) == ErrorCode::none);
@@ -124,7 +137,8 @@ TEST_CASE("transactions: below Produce 12 a write is accepted only between AddPa
   });
 }
 
-TEST_CASE("transactions: a consumer gets Kafka's marker, and the log keeps the offset of the decision") {
+TEST_CASE(
+    "transactions: a consumer gets Kafka's marker, and the log keeps the offset of the decision") {
   ClusterWorld cluster(1, [](BrokerConfig& config) {
     with_one_coordinator(config);
     config.transaction_state_log_replication_factor = config.transaction_state_log_min_isr = 1;
@@ -134,53 +148,70 @@ TEST_CASE("transactions: a consumer gets Kafka's marker, and the log keeps the o
     REQUIRE(producer.add({0}).at(0) == ErrorCode::none);
     REQUIRE(producer.write(0, 11) == ErrorCode::none);
     REQUIRE(producer.end(true, 4) == ErrorCode::none);
-    const auto seen = protocol::BatchView::parse(producer.read_committed(1).records.joined()).value();
+    const auto seen =
+        protocol::BatchView::parse(producer.read_committed(1).records.joined()).value();
     CHECK(seen.size() == 78);
     CHECK(seen.crc_matches());
     CHECK(seen.base_offset() == 1);
-    CHECK(protocol::read_marker(seen) == protocol::MarkerRecord{.commit = true, .coordinator_epoch = 0});
+    CHECK(protocol::read_marker(seen) ==
+          protocol::MarkerRecord{.commit = true, .coordinator_epoch = 0});
 
     protocol::FetchRequest repair = fetch_request("t", 0, 1);
     repair.topics.at(0).topic_id = metadata_of(producer.client, {"t"}).topics.at(0).topic_id;
     repair.replica_state = {-1, 1};
     RawClient member(ClusterWorld::connect_as_member(env, 1));
-    const auto stored = protocol::BatchView::parse(only(member.call(repair, 15)).records.joined()).value();
+    const auto stored =
+        protocol::BatchView::parse(only(member.call(repair, 15)).records.joined()).value();
     CHECK(protocol::read_marker(stored).value().decision_offset >= 0);
   });
 }
 
-TEST_CASE("transactions: a consumer does not see where compaction has purged, and damage keeps its wrong checksum") {
-  const auto seen = [](const protocol::BatchView& stored) { return protocol::as_clients_see(stored.bytes()).joined(); };
-  CHECK(as_text(seen(compaction::filler(3, 9, 1, true))) == as_text(compaction::filler(3, 9, 1, false).bytes()));
+TEST_CASE(
+    "transactions: a consumer does not see where compaction has purged, and damage keeps its wrong "
+    "checksum") {
+  const auto seen = [](const protocol::BatchView& stored) {
+    return protocol::as_clients_see(stored.bytes()).joined();
+  };
+  CHECK(as_text(seen(compaction::filler(3, 9, 1, true))) ==
+        as_text(compaction::filler(3, 9, 1, false).bytes()));
   const protocol::BatchView marker = protocol::marker_batch(7, 0, {true, 2, 55}, 1000);
-  CHECK(as_text(seen(marker)) == as_text(protocol::marker_batch(7, 0, {true, 2, -1}, 1000).bytes()));
+  CHECK(as_text(seen(marker)) ==
+        as_text(protocol::marker_batch(7, 0, {true, 2, -1}, 1000).bytes()));
   marker.bytes().writable()[marker.size() - 1] ^= 1;
   CHECK(!protocol::BatchView::parse(seen(marker)).value().crc_matches());
 }
 
-TEST_CASE("transactions: one without partitions can be committed, and a batch of one needs the transactional id") {
+TEST_CASE(
+    "transactions: one without partitions can be committed, and a batch of one needs the "
+    "transactional id") {
   on_one_broker([](Transactor& producer) {
     CHECK(producer.add({}).empty());
     CHECK(producer.end(true, 3) == ErrorCode::none);
     protocol::ProduceRequest unnamed = producer.request(0);
     unnamed.transactional_id.reset();
-    CHECK(only(producer.client.call(unnamed, 9)).error_code == ErrorCode::transactional_id_authorization_failed);
+    CHECK(only(producer.client.call(unnamed, 9)).error_code ==
+          ErrorCode::transactional_id_authorization_failed);
   });
 }
 
 TEST_CASE("transactions: a batch does not overtake a first one that has to be sent again") {
   on_one_broker([](Transactor& producer) {
     CHECK(producer.write(1) == ErrorCode::out_of_order_sequence_number);
-    REQUIRE(set_config(producer.client, "t", "max.message.bytes", "70") == ErrorCode::none);  // markers are larger, and pass
+    // markers are larger, and pass
+    REQUIRE(set_config(producer.client, "t", "max.message.bytes", "70") == ErrorCode::none);
     REQUIRE(producer.end(false, 4) == ErrorCode::none);
-    CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::not_enough_replicas);
+    CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code ==
+          ErrorCode::not_enough_replicas);
     REQUIRE(producer.add({1}).at(0) == ErrorCode::none);
-    CHECK(only(producer.client.call(producer.request(1, 1), 11)).error_code == ErrorCode::not_enough_replicas);
+    CHECK(only(producer.client.call(producer.request(1, 1), 11)).error_code ==
+          ErrorCode::not_enough_replicas);
     CHECK(only(producer.client.call(producer.request(0, 1), 11)).error_code == ErrorCode::none);
   });
 }
 
-TEST_CASE("transactions: a timeout or a successor aborts and fences, with the code that each version knows") {
+TEST_CASE(
+    "transactions: a timeout or a successor aborts and fences, with the code that each version "
+    "knows") {
   const bool by_timeout = GENERATE(false, true);
   on_one_broker([&](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);
@@ -205,8 +236,13 @@ TEST_CASE("transactions: an operator finds a hanging one and aborts it, and cann
     CHECK(in_partition().current_txn_start_offset == 0);
     CHECK(producer.described().transaction_state == "Empty");
     const auto mark = [&](bool commit) {
-      const protocol::WriteTxnMarkersRequest request{{{producer.id, producer.epoch, commit, {{"t", {0}}}, INT32_MAX}}};
-      return producer.client.call(request, 1).markers.at(0).topics.at(0).partitions.at(0).error_code;
+      const protocol::WriteTxnMarkersRequest request{
+          {{producer.id, producer.epoch, commit, {{"t", {0}}}, INT32_MAX}}};
+      return producer.client.call(request, 1)
+          .markers.at(0)
+          .topics.at(0)
+          .partitions.at(0)
+          .error_code;
     };
     CHECK(mark(true) == ErrorCode::cluster_authorization_failed);
     CHECK(mark(false) == ErrorCode::none);
@@ -229,15 +265,21 @@ TEST_CASE("transactions: a large pattern is not matched against a very long id")
   });
 }
 
-TEST_CASE("transactions: they are listed by state, producer, age and name, and end also if their topic is gone") {
+TEST_CASE(
+    "transactions: they are listed by state, producer, age and name, and end also if their topic "
+    "is gone") {
   on_one_broker([](Transactor& producer) {
     REQUIRE(producer.write(0) == ErrorCode::none);
-    REQUIRE(producer.client.call(protocol::AddOffsetsToTxnRequest{"x", producer.id, producer.epoch, "g"}, 3).error_code ==
-            ErrorCode::none);
+    REQUIRE(producer.client
+                .call(protocol::AddOffsetsToTxnRequest{"x", producer.id, producer.epoch, "g"}, 3)
+                .error_code == ErrorCode::none);
     producer.rest();
-    const auto list = [&](const protocol::ListTransactionsRequest& request) { return producer.client.call(request, 2); };
+    const auto list = [&](const protocol::ListTransactionsRequest& request) {
+      return producer.client.call(request, 2);
+    };
     CHECK(list({{"Ongoing"}, {producer.id}, 500, "x|y"}).transaction_states.size() == 1);
-    CHECK(list({{"Odd", "Dead"}, {}, -1, {}}).unknown_state_filters == std::vector<std::string>{"Odd"});
+    CHECK(list({{"Odd", "Dead"}, {}, -1, {}}).unknown_state_filters ==
+          std::vector<std::string>{"Odd"});
     CHECK(list({{"Empty"}, {}, -1, {}}).transaction_states.empty());
     CHECK(list({{}, {1}, -1, {}}).transaction_states.empty());
     CHECK(list({{}, {}, 5000, {}}).transaction_states.empty());
@@ -253,7 +295,8 @@ TEST_CASE("transactions: they are listed by state, producer, age and name, and e
 }
 
 TEST_CASE(
-    "transactions: pipelined writes keep their order while a coordinator elsewhere is asked, and markers wait for a leader") {
+    "transactions: pipelined writes keep their order while a coordinator elsewhere is asked, and "
+    "markers wait for a leader") {
   ClusterWorld cluster(brokers, with_one_coordinator);
   protocol::MetadataResponse::Topic::Partition far;
   cluster.as_client([&](Env& env) {
@@ -261,7 +304,8 @@ TEST_CASE(
     far = producer.partition_elsewhere();
     RawClient leader(env, ClusterWorld::address(far.leader_id));
     for (std::int32_t i = 0; i < 5; ++i) leader.send(producer.request(i, far.partition_index), 12);
-    for (std::int32_t i = 0; i < 5; ++i) CHECK(only(leader.receive<protocol::ProduceResponse>(12)).base_offset == i);
+    for (std::int32_t i = 0; i < 5; ++i)
+      CHECK(only(leader.receive<protocol::ProduceResponse>(12)).base_offset == i);
     cluster.begin_stop(far.leader_id);
     producer.rest(5s);
     CHECK(producer.end(true) == ErrorCode::none);
@@ -270,15 +314,21 @@ TEST_CASE(
   });
   cluster.start(far.leader_id);
   cluster.world.run_for(2s);
-  CHECK(cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value()->last_stable_offset() == 6);
+  CHECK(cluster.broker(far.leader_id)
+            .replicas()
+            .partition("t", far.partition_index)
+            .value()
+            ->last_stable_offset() == 6);
 }
 
-TEST_CASE("transactions: a marker between the coordinator's response and the append breaks the guard") {
+TEST_CASE(
+    "transactions: a marker between the coordinator's response and the append breaks the guard") {
   ClusterWorld cluster(brokers, with_one_coordinator);
   cluster.as_client([&](Env& env) {
     Transactor producer(env, ClusterWorld::address(1));
     const auto far = producer.partition_elsewhere();
-    const Partition& partition = *cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value();
+    const Partition& partition =
+        *cluster.broker(far.leader_id).replicas().partition("t", far.partition_index).value();
     const TransactionGuard guard = partition.take_guard(producer.id, producer.epoch).value();
     REQUIRE(producer.add({far.partition_index}).at(0) == ErrorCode::none);
     CHECK(partition.check_guard(guard).has_value());

@@ -18,12 +18,15 @@ struct Desk {
   Commons commons{.timeout_max = 1h, .id_expiration = 24h};
   metadata::ClusterImage image;
   RandomStream random{1};
-  Step step{.now = Time(1h), .wall_ms = 1'000'000, .image = image, .random = random};  // its records are the whole log
+  /// its records are the whole log
+  Step step{.now = Time(1h), .wall_ms = 1'000'000, .image = image, .random = random};
   std::unique_ptr<TransactionMachine> machine = std::make_unique<TransactionMachine>(commons);
   std::string id = "payments";
   std::int64_t next_producer_id = 7;
 
-  FreshId fresh() { return machine->needs_producer_id(id) ? FreshId(next_producer_id++) : std::nullopt; }
+  FreshId fresh() {
+    return machine->needs_producer_id(id) ? FreshId(next_producer_id++) : std::nullopt;
+  }
   const Transaction& known() const { return machine->find(id)->transaction; }
 
   Outcome<Producer> init(Producer expected = {}, std::int32_t timeout_ms = 10'000) {
@@ -62,7 +65,8 @@ struct Desk {
     for (std::size_t i = 0; i < step.records.size(); ++i) {
       const coordinator::StateRecord& record = step.records[i];
       if (last[record.key] != i && random.chance({3, 4})) continue;
-      REQUIRE(machine->replay({record.key, record.value, static_cast<std::int64_t>(i)}).has_value());
+      REQUIRE(
+          machine->replay({record.key, record.value, static_cast<std::int64_t>(i)}).has_value());
     }
     machine->loaded(step);
   }
@@ -76,10 +80,11 @@ struct Desk {
 
   /// Returns a producer whose id has already been used up to `epoch`.
   Producer start_at(std::int16_t epoch) {
-    step.write(
-        {encode_key(id),
-         encode_value(
-             {.producer = {1, epoch}, .previous = {}, .timeout_ms = 10'000, .partitions = {}, .updated_ms = step.wall_ms})});
+    step.write({encode_key(id), encode_value({.producer = {1, epoch},
+                                              .previous = {},
+                                              .timeout_ms = 10'000,
+                                              .partitions = {},
+                                              .updated_ms = step.wall_ms})});
     load();
     return known().producer;
   }

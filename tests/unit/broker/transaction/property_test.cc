@@ -14,13 +14,14 @@ struct RandomHistory : Desk {
 
   std::vector<Producer> holders;
   std::map<Name, std::set<TopicPartition>> added;
-  std::map<Name, bool> told;  // The outcomes that clients were told.
+  std::map<Name, bool> told;    // The outcomes that clients were told.
   std::map<Name, bool> marked;  // The outcomes that the markers recorded.
   bool sound = true;
 
   void hand_out(const Outcome<Producer>& response) {
     if (!response || *response == holders.back()) return;
-    sound &= response->epoch < exhausted_epoch && Name(response->id, response->epoch) > Name(holders.back().id, holders.back().epoch);
+    sound &= response->epoch < exhausted_epoch &&
+             Name(response->id, response->epoch) > Name(holders.back().id, holders.back().epoch);
     holders.push_back(*response);
   }
 
@@ -28,13 +29,16 @@ struct RandomHistory : Desk {
     for (const Decision& decision : write_markers()) {
       const Transaction& ended = decision.transaction;
       const Name name(ended.producer.id, ended.producer.epoch - (ended.bumped ? 1 : 0));
-      sound &= marked.emplace(name, ended.commits()).second && std::ranges::equal(ended.partitions, added[name]);
+      sound &= marked.emplace(name, ended.commits()).second &&
+               std::ranges::equal(ended.partitions, added[name]);
     }
   }
 
   void act() {
     const Producer asking =
-        holders[holders.size() - 1 - (random.chance({1, 3}) ? random.below(std::min<std::size_t>(holders.size(), 3)) : 0)];
+        holders[holders.size() - 1 -
+                (random.chance({1, 3}) ? random.below(std::min<std::size_t>(holders.size(), 3))
+                                       : 0)];
     const Name name(asking.id, asking.epoch);
     const bool coin = random.chance({1, 2});
     switch (random.below(8)) {
@@ -60,7 +64,8 @@ struct RandomHistory : Desk {
     for (int i = 0; i < 120; ++i) act();
     pass(10s);
     mark();
-    for (const auto& [name, partitions] : added) sound &= marked.contains(name) && marked[name] == told[name];
+    for (const auto& [name, partitions] : added)
+      sound &= marked.contains(name) && marked[name] == told[name];
     for (const auto& [name, committed] : told) sound &= !committed || marked[name];
     if (!any_bug_armed()) fail_over();
     return sound;
@@ -76,9 +81,12 @@ bool all_histories_hold() {
 
 }  // namespace
 
-TEST_CASE("txn: each transaction gets its markers once, on all of its partitions, and they say what its client was told") {
+TEST_CASE(
+    "txn: each transaction gets its markers once, on all of its partitions, and they say what its "
+    "client was told") {
   CHECK(all_histories_hold());
-  for (const Bug* known : {&bugs::kafka_6119, &bugs::kafka_17754, &bugs::redpanda_6018, &bugs::prepare_not_resumed}) {
+  for (const Bug* known :
+       {&bugs::kafka_6119, &bugs::kafka_17754, &bugs::redpanda_6018, &bugs::prepare_not_resumed}) {
     CAPTURE(known->name);
     const ArmedBugs armed({known});
     CHECK(!all_histories_hold());

@@ -3,7 +3,8 @@
 
 namespace faultline::transaction {
 
-TEST_CASE_METHOD(Desk, "txn: an id that was never used gets epoch 0, and each init fences the holder before") {
+TEST_CASE_METHOD(
+    Desk, "txn: an id that was never used gets epoch 0, and each init fences the holder before") {
   CHECK(code_of(init({}, 0)) == ErrorCode::invalid_transaction_timeout);
   CHECK(code_of(init({}, 3'600'001)) == ErrorCode::invalid_transaction_timeout);
   CHECK(add({7, 0}) == ErrorCode::invalid_producer_id_mapping);
@@ -15,7 +16,9 @@ TEST_CASE_METHOD(Desk, "txn: an id that was never used gets epoch 0, and each in
   CHECK(add({first.id + 1, 1}) == ErrorCode::invalid_producer_id_mapping);
 }
 
-TEST_CASE_METHOD(Desk, "txn: a repeated request for a new epoch gets the same one, also from the next coordinator (KIP-360)") {
+TEST_CASE_METHOD(Desk,
+                 "txn: a repeated request for a new epoch gets the same one, also from the next "
+                 "coordinator (KIP-360)") {
   const Producer first = init().value();
   const Producer second = init(first).value();
   fail_over();
@@ -25,7 +28,9 @@ TEST_CASE_METHOD(Desk, "txn: a repeated request for a new epoch gets the same on
   CHECK(known().state == State::ongoing);
 }
 
-TEST_CASE_METHOD(Desk, "txn: init aborts an ongoing transaction in a higher epoch, and the zombie cannot get that epoch") {
+TEST_CASE_METHOD(Desk,
+                 "txn: init aborts an ongoing transaction in a higher epoch, and the zombie cannot "
+                 "get that epoch") {
   const Producer zombie = begin();
   CHECK(code_of(init()) == ErrorCode::concurrent_transactions);
   CHECK(code_of(init()) == ErrorCode::concurrent_transactions);
@@ -37,7 +42,8 @@ TEST_CASE_METHOD(Desk, "txn: init aborts an ongoing transaction in a higher epoc
   CHECK(init().value().epoch == 2);
 }
 
-TEST_CASE_METHOD(Desk, "txn: a partition is added once, and verified only while its transaction is ongoing") {
+TEST_CASE_METHOD(
+    Desk, "txn: a partition is added once, and verified only while its transaction is ongoing") {
   const Producer producer = begin();
   const std::size_t records = step.records.size();
   CHECK(add(producer) == ErrorCode::none);
@@ -51,7 +57,9 @@ TEST_CASE_METHOD(Desk, "txn: a partition is added once, and verified only while 
   CHECK(code_of(machine->verify(id, producer, {"t", 0})) == ErrorCode::transaction_abortable);
 }
 
-TEST_CASE_METHOD(Desk, "txn: version 1 keeps the epoch, and a commit can be repeated hours later, as Flink does") {
+TEST_CASE_METHOD(
+    Desk,
+    "txn: version 1 keeps the epoch, and a commit can be repeated hours later, as Flink does") {
   CHECK(code_of(end(init().value(), false, 1)) == ErrorCode::invalid_txn_state);
   const Producer producer = begin();
   CHECK(end(producer, true, 1).value() == producer);
@@ -62,7 +70,8 @@ TEST_CASE_METHOD(Desk, "txn: version 1 keeps the epoch, and a commit can be repe
   CHECK(code_of(end(producer, false, 1)) == ErrorCode::invalid_txn_state);
 }
 
-TEST_CASE("txn: version 2 responds to an end without an ongoing transaction by the table of KIP-890") {
+TEST_CASE(
+    "txn: version 2 responds to an end without an ongoing transaction by the table of KIP-890") {
   using enum protocol::ErrorCode;
   // Commit and abort in the present epoch, then in the one before.
   const std::map<State, std::vector<ErrorCode>> table{
@@ -75,7 +84,9 @@ TEST_CASE("txn: version 2 responds to an end without an ongoing transaction by t
       Desk desk;
       const bool empty = row.first == State::empty;
       const Producer before = empty ? desk.init().value() : desk.begin();
-      const Producer present = (empty ? desk.init(before) : desk.end(before, row.first == State::complete_commit, 2)).value();
+      const Producer present =
+          (empty ? desk.init(before) : desk.end(before, row.first == State::complete_commit, 2))
+              .value();
       desk.write_markers();
       const Producer asking = column < 2 ? present : before;
       const Outcome<Producer> next = desk.end(asking, column % 2 == 0, 2);
@@ -85,7 +96,9 @@ TEST_CASE("txn: version 2 responds to an end without an ongoing transaction by t
   }
 }
 
-TEST_CASE_METHOD(Desk, "txn: the last epoch ends under the old producer id, and the new id survives a failover") {
+TEST_CASE_METHOD(
+    Desk,
+    "txn: the last epoch ends under the old producer id, and the new id survives a failover") {
   const Producer last = start_at(exhausted_epoch - 1);
   REQUIRE(add(last) == ErrorCode::none);
   const Producer next = end(last, true, 2).value();
@@ -97,7 +110,9 @@ TEST_CASE_METHOD(Desk, "txn: the last epoch ends under the old producer id, and 
   CHECK(add(next) == ErrorCode::none);
 }
 
-TEST_CASE_METHOD(Desk, "txn: the timeout runs from the first partition on, over a failover, and raises the epoch") {
+TEST_CASE_METHOD(
+    Desk,
+    "txn: the timeout runs from the first partition on, over a failover, and raises the epoch") {
   const Producer producer = begin();
   pass(4s);
   fail_over();
@@ -112,7 +127,8 @@ TEST_CASE_METHOD(Desk, "txn: the timeout runs from the first partition on, over 
   CHECK(init(producer).value().epoch == 1);
 }
 
-TEST_CASE_METHOD(Desk, "txn: a new coordinator whose clock is behind waits no longer than the timeout") {
+TEST_CASE_METHOD(Desk,
+                 "txn: a new coordinator whose clock is behind waits no longer than the timeout") {
   begin();
   step.wall_ms -= 900'000;
   fail_over();
@@ -130,7 +146,9 @@ TEST_CASE_METHOD(Desk, "txn: an idle id expires, a prepared one does not") {
   CHECK(commons.bytes == 0);
 }
 
-TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids work on, and old ids free space") {
+TEST_CASE_METHOD(
+    Desk,
+    "txn: a flood of ids is refused at the bound, known ids work on, and old ids free space") {
   commons.bytes_max = 64 << 10;
   const Producer honest = init().value();
   ErrorCode last = ErrorCode::none;
@@ -150,7 +168,9 @@ TEST_CASE_METHOD(Desk, "txn: a flood of ids is refused at the bound, known ids w
   CHECK(init().has_value());
 }
 
-TEST_CASE_METHOD(Desk, "txn: long ids and wide transactions leave space for ordinary ones, also under the next coordinator") {
+TEST_CASE_METHOD(Desk,
+                 "txn: long ids and wide transactions leave space for ordinary ones, also under "
+                 "the next coordinator") {
   commons.bytes_max = 16 << 20;
   const bool wide = GENERATE(false, true);
   int refused = 0;
@@ -158,7 +178,8 @@ TEST_CASE_METHOD(Desk, "txn: long ids and wide transactions leave space for ordi
     id = std::to_string(i) + std::string(wide ? 0 : 32'000, 'x');
     const Outcome<Producer> producer = init();
     std::vector<TopicPartition> partitions;
-    for (std::int32_t index = 0; wide && index < 100; ++index) partitions.push_back({std::string(249, 't'), index});
+    for (std::int32_t index = 0; wide && index < 100; ++index)
+      partitions.push_back({std::string(249, 't'), index});
     if (!producer || !machine->add(step, id, *producer, partitions)) ++refused;
   }
   CHECK(refused > 100);
@@ -190,15 +211,18 @@ TEST_CASE("txn: records have the layout of Kafka's TransactionLogKey and Transac
                                 .started_ms = 5};
   const auto value = [](std::uint8_t version, const Blob& partitions, const Blob& tags) {
     Blob bytes{0, version, 0, 0, 0, 0, 0, 0, 0, 7, 0, 3, 0, 0, 0, 9, 1};
-    for (const Blob& part : {partitions, Blob{0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 5}, tags}) {
+    for (const Blob& part :
+         {partitions, Blob{0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 5}, tags}) {
       for (const std::uint8_t byte : part) bytes.push_back(byte);
     }
     return bytes;
   };
   const Blob flexible = value(1, {2, 2, 't', 2, 0, 0, 0, 4, 0}, {0});
   CHECK(encode_value(transaction) == flexible);
-  CHECK(decode_value(value(0, {0, 0, 0, 1, 0, 1, 't', 0, 0, 0, 1, 0, 0, 0, 4}, {})).value() == transaction);
-  for (std::size_t size = 0; size < flexible.size(); ++size) CHECK(!decode_value(Bytes(flexible).first(size)));
+  CHECK(decode_value(value(0, {0, 0, 0, 1, 0, 1, 't', 0, 0, 0, 1, 0, 0, 0, 4}, {})).value() ==
+        transaction);
+  for (std::size_t size = 0; size < flexible.size(); ++size)
+    CHECK(!decode_value(Bytes(flexible).first(size)));
 }
 
 }  // namespace faultline::transaction

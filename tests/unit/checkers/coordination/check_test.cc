@@ -15,12 +15,15 @@ using enum EventType;
 constexpr SessionId me = 7;
 constexpr std::string_view valid = "valid";
 
-/// Each change is a transaction, from zxid 1 on. The one session connects, and then has these steps.
+/// Each change is a transaction, from zxid 1 on. The one session connects, and then has these
+/// steps.
 History history_of(const std::vector<Change>& changes, const std::vector<Step>& steps = {}) {
   History history;
   for (const Change& change : changes)
-    history.transactions.push_back({.zxid = std::ssize(history.transactions) + 1, .changes = {change}});
-  SessionHistory& session = history.sessions.emplace_back(SessionHistory{.client = "c1", .id = me, .timeout = 3s});
+    history.transactions.push_back(
+        {.zxid = std::ssize(history.transactions) + 1, .changes = {change}});
+  SessionHistory& session =
+      history.sessions.emplace_back(SessionHistory{.client = "c1", .id = me, .timeout = 3s});
   session.steps.push_back({.kind = Kind::connected, .session = me});
   session.steps.insert(session.steps.end(), steps.begin(), steps.end());
   return history;
@@ -29,7 +32,8 @@ History history_of(const std::vector<Change>& changes, const std::vector<Step>& 
 /// The names of all findings, or `valid`.
 std::string verdict(const History& history) {
   std::string names;
-  for (const checkers::Finding& finding : check(history)) names += (names.empty() ? "" : ", ") + finding.anomaly;
+  for (const checkers::Finding& finding : check(history))
+    names += (names.empty() ? "" : ", ") + finding.anomaly;
   return names.empty() ? std::string(valid) : names;
 }
 std::string verdict(const std::vector<Change>& changes, const std::vector<Step>& steps) {
@@ -39,25 +43,31 @@ std::string verdict(const std::vector<Change>& changes, const std::vector<Step>&
 Step connected(SessionId session = me) { return {.kind = Kind::connected, .session = session}; }
 Step response(Zxid zxid) { return {.zxid = zxid}; }
 Step restored(Zxid zxid) { return {.kind = Kind::restored, .zxid = zxid}; }
-Step read(Zxid zxid, const std::string& path, std::optional<Zxid> mzxid, Watch watch = Watch::none) {
+Step read(Zxid zxid, const std::string& path, std::optional<Zxid> mzxid,
+          Watch watch = Watch::none) {
   return {.kind = Kind::read, .zxid = zxid, .path = path, .mzxid = mzxid, .watch = watch};
 }
 Step event(Zxid zxid, EventType type, const std::string& path) {
   return {.kind = Kind::event, .zxid = zxid, .path = path, .event = type};
 }
 
-std::vector<Change> set_twice() { return {{created, "/a"}, {data_changed, "/a"}, {data_changed, "/a"}}; }
+std::vector<Change> set_twice() {
+  return {{created, "/a"}, {data_changed, "/a"}, {data_changed, "/a"}};
+}
 
 TEST_CASE("an ephemeral znode ends with its session") {
   History history = history_of({{created, "/e", me}, {deleted, "/e"}});
   history.transactions.back().ended = me;
   CHECK(verdict(history) == valid);
   SECTION("it is not deleted") { history.transactions.back().changes.clear(); }
-  SECTION("it is created afterwards") { history.transactions.push_back({.zxid = 3, .changes = {{created, "/late", me}}}); }
+  SECTION("it is created afterwards") {
+    history.transactions.push_back({.zxid = 3, .changes = {{created, "/late", me}}});
+  }
   CHECK(verdict(history) == anomaly::ephemeral_outlives_session);
 }
 
-TEST_CASE("a session expires no sooner than its timeout after a request that has reached the quorum") {
+TEST_CASE(
+    "a session expires no sooner than its timeout after a request that has reached the quorum") {
   const auto expiring = [](Duration at, const std::vector<Step>& steps) {
     History history = history_of({}, steps);
     history.transactions.push_back({.zxid = 1, .at = Time(at), .ended = me, .is_expiry = true});
@@ -80,12 +90,14 @@ TEST_CASE("a session expires no sooner than its timeout after a request that has
 TEST_CASE("a client that reconnects keeps its session, and sees no older state") {
   CHECK(verdict(set_twice(), {response(2), connected(), response(2)}) == valid);
   CHECK(verdict(set_twice(), {response(2), connected(me + 1)}) == anomaly::session_replaced);
-  CHECK(verdict(set_twice(), {response(2), connected(), response(1)}) == anomaly::session_went_back);
+  CHECK(verdict(set_twice(), {response(2), connected(), response(1)}) ==
+        anomaly::session_went_back);
 }
 
 TEST_CASE("a read shows the znode at the zxid of its response") {
   const std::vector<Change> changes{{created, "/a"}, {data_changed, "/a"}, {deleted, "/a"}};
-  CHECK(verdict(changes, {read(0, "/a", {}), read(1, "/a", 1), read(2, "/a", 2), read(3, "/a", {})}) == valid);
+  CHECK(verdict(changes, {read(0, "/a", {}), read(1, "/a", 1), read(2, "/a", 2),
+                          read(3, "/a", {})}) == valid);
   CHECK(verdict(changes, {read(2, "/a", 1)}) == anomaly::wrong_read);
   CHECK(verdict(changes, {read(1, "/a", 2)}) == anomaly::wrong_read);
   CHECK(verdict(changes, {read(2, "/a", {})}) == anomaly::wrong_read);
@@ -94,8 +106,9 @@ TEST_CASE("a read shows the znode at the zxid of its response") {
 
 TEST_CASE("a listing shows the children at the zxid of its response") {
   const auto listing = [](Zxid zxid, const std::vector<std::string>& children) {
-    return verdict({{created, "/a"}, {created, "/a/x"}, {created, "/a/y"}, {deleted, "/a/x"}},
-                   {{.kind = Kind::listed, .zxid = zxid, .path = "/a", .mzxid = 1, .children = children}});
+    return verdict(
+        {{created, "/a"}, {created, "/a/x"}, {created, "/a/y"}, {deleted, "/a/x"}},
+        {{.kind = Kind::listed, .zxid = zxid, .path = "/a", .mzxid = 1, .children = children}});
   };
   CHECK(listing(3, {"x", "y"}) == valid);
   CHECK(listing(4, {"y"}) == valid);
@@ -125,7 +138,8 @@ TEST_CASE("an event needs a change and a watch that has not fired") {
   const Step first = event(2, data_changed, "/a");
   const Step second = event(3, data_changed, "/a");
   CHECK(verdict(set_twice(), {watch, first, response(3)}) == valid);
-  CHECK(verdict(set_twice(), {{.zxid = 1, .path = "/a", .watch = Watch::persistent}, first, second}) == valid);
+  CHECK(verdict(set_twice(),
+                {{.zxid = 1, .path = "/a", .watch = Watch::persistent}, first, second}) == valid);
   CHECK(verdict(set_twice(), {first}) == anomaly::event_invented);
   CHECK(verdict(set_twice(), {watch, first, second}) == anomaly::event_invented);
   CHECK(verdict(set_twice(), {watch, event(2, deleted, "/a")}) == anomaly::event_invented);
@@ -135,10 +149,12 @@ TEST_CASE("events come in order, and before a response that shows their change")
   const std::vector<Change> changes{{created, "/a"}, {created, "/b"}};
   const Step watch_a = read(0, "/a", {}, Watch::exists);
   const Step watch_b = read(0, "/b", {}, Watch::exists);
-  CHECK(verdict(changes, {watch_a, watch_b, event(1, created, "/a"), event(2, created, "/b"), response(2)}) == valid);
+  CHECK(verdict(changes, {watch_a, watch_b, event(1, created, "/a"), event(2, created, "/b"),
+                          response(2)}) == valid);
   CHECK(verdict(changes, {watch_a, response(0)}) == valid);
   CHECK(verdict(changes, {watch_a, response(1), event(1, created, "/a")}) == anomaly::event_lost);
-  CHECK(verdict(changes, {watch_a, watch_b, event(2, created, "/b"), event(1, created, "/a")}) == anomaly::event_lost);
+  CHECK(verdict(changes, {watch_a, watch_b, event(2, created, "/b"), event(1, created, "/a")}) ==
+        anomaly::event_lost);
 }
 
 TEST_CASE("a restored watch catches up, unless its znode has come and gone") {
@@ -146,20 +162,24 @@ TEST_CASE("a restored watch catches up, unless its znode has come and gone") {
   const Step missed = event(-1, data_changed, "/a");
   CHECK(verdict(set_twice(), {watch, connected(), missed, restored(3)}) == valid);
   CHECK(verdict(set_twice(), {watch, connected(), restored(3)}) == anomaly::event_lost);
-  CHECK(verdict({{created, "/a"}}, {watch, connected(), missed, restored(1)}) == anomaly::event_invented);
-  CHECK(verdict({{created, "/a"}, {deleted, "/a"}}, {read(0, "/a", {}, Watch::exists), connected(), restored(2)}) == valid);
+  CHECK(verdict({{created, "/a"}}, {watch, connected(), missed, restored(1)}) ==
+        anomaly::event_invented);
+  CHECK(verdict({{created, "/a"}, {deleted, "/a"}},
+                {read(0, "/a", {}, Watch::exists), connected(), restored(2)}) == valid);
 }
 
 TEST_CASE("the holders of a lock follow each other") {
   const auto writing = [](const std::vector<GuardedWrite>& writes) {
-    History history = history_of({{created, "/lock-1"}, {created, "/lock-2"}, {deleted, "/lock-1"}});
+    History history =
+        history_of({{created, "/lock-1"}, {created, "/lock-2"}, {deleted, "/lock-1"}});
     history.guarded_writes = writes;
     return verdict(history);
   };
   const GuardedWrite first{.client = "c1", .lock = "/lock-1", .acquired = 1};
   const GuardedWrite second{.client = "c2", .lock = "/lock-2", .acquired = 3};
   CHECK(writing({first, first, second}) == valid);
-  CHECK(writing({first, {.client = "c2", .lock = "/lock-2", .acquired = 2}}) == anomaly::two_lock_holders);
+  CHECK(writing({first, {.client = "c2", .lock = "/lock-2", .acquired = 2}}) ==
+        anomaly::two_lock_holders);
   CHECK(writing({first, second, first}) == anomaly::former_holder_accepted);
 }
 

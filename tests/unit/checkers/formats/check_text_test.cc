@@ -11,17 +11,22 @@ namespace {
 
 using Decided = checkers::Verdict::Outcome;
 
-std::string json_call(std::string_view f, std::string_view asked, std::string_view responded, std::string_view type = "ok") {
+std::string json_call(std::string_view f, std::string_view asked, std::string_view responded,
+                      std::string_view type = "ok") {
   return fmt::format(R"({{"process":0,"type":"invoke","f":"{0}","value":{1}}}
 {{"process":0,"type":"{2}","f":"{0}","value":{3}}}
 )",
                      f, asked, type, responded);
 }
 
-TEST_CASE("check_text: a lost message has its impact, and its witness counts failed operations but no faults") {
+TEST_CASE(
+    "check_text: a lost message has its impact, and its witness counts failed operations but no "
+    "faults") {
   const std::string text = json_call("publish", R"("0-0")", "null", "fail") +
-                           R"({"process":"nemesis","type":"info","f":"kill"})" + "\n" + json_call("publish", R"("0-1")", "null") +
-                           json_call("publish", R"("0-2")", "null") + json_call("fetch", "null", R"(["0-2"])");
+                           R"({"process":"nemesis","type":"info","f":"kill"})" + "\n" +
+                           json_call("publish", R"("0-1")", "null") +
+                           json_call("publish", R"("0-2")", "null") +
+                           json_call("fetch", "null", R"(["0-2"])");
   const checkers::Verdict verdict = *check_text("total-queue", text, {});
   CHECK(verdict.outcome == Decided::invalid);
   REQUIRE(verdict.findings.size() == 1);
@@ -49,15 +54,19 @@ TEST_CASE("check_text: no checker finds an empty history valid") {
 }
 
 TEST_CASE("check_text: a stale read breaks the linearizable set, and not Jepsen's") {
-  const std::string stale = json_call("add", "1", "1") + json_call("read", "null", "[]") + json_call("read", "null", "[1]");
+  const std::string stale = json_call("add", "1", "1") + json_call("read", "null", "[]") +
+                            json_call("read", "null", "[1]");
   CHECK(check_text("set", stale, {})->outcome == Decided::valid);
   CHECK(check_text("linearizable-set", stale, {})->outcome == Decided::invalid);
-  CHECK(check_text("set", stale + json_call("remove", "1", "1"), {})->count("not-linearizable") == 1);
+  CHECK(check_text("set", stale + json_call("remove", "1", "1"), {})->count("not-linearizable") ==
+        1);
 }
 
 TEST_CASE("check_text: an unknown checker and a foreign operation are errors") {
   CHECK(check_text("echo", "", {}).error().detail.starts_with("echo: there is no checker"));
-  CHECK(check_text("bank", json_call("publish", "1", "1"), {}).error().detail.starts_with("history:1:"));
+  CHECK(check_text("bank", json_call("publish", "1", "1"), {})
+            .error()
+            .detail.starts_with("history:1:"));
 }
 
 }  // namespace

@@ -62,10 +62,13 @@ std::string error_of(std::string_view text, Model model) {
 
 }  // namespace
 
-TEST_CASE("checking: a Jepsen register written by hand is invalid, and the read that is too old is named") {
+TEST_CASE(
+    "checking: a Jepsen register written by hand is invalid, and the read that is too old is "
+    "named") {
   const std::string text = file("jepsen-register.edn");
   CHECK(detect_format(text) == Format::edn);
-  CHECK(guess_workload(Format::edn, text, true).workload == Workload{WorkloadKind::model, Model::register_});
+  CHECK(guess_workload(Format::edn, text, true).workload ==
+        Workload{WorkloadKind::model, Model::register_});
   const ReadOperations read = operations_of(text, Model::register_);
   CHECK(read.vacuity.operations == 4);
   CHECK(read.vacuity.indefinite == 1);
@@ -74,30 +77,37 @@ TEST_CASE("checking: a Jepsen register written by hand is invalid, and the read 
   const linearizability::Result result = check(read, {});
   CHECK(result.outcome == checkers::Verdict::Outcome::invalid);
   REQUIRE(result.stuck.has_value());
-  CHECK(std::get<std::vector<linearizability::RegisterOperation>>(read.operations)[*result.stuck].source == 3);
+  CHECK(std::get<std::vector<linearizability::RegisterOperation>>(read.operations)[*result.stuck]
+            .source == 3);
 }
 
 TEST_CASE("checking: Porcupine's operations written by hand are valid") {
   const std::string text = file("porcupine-kv.jsonl");
   CHECK(detect_format(text) == Format::porcupine);
-  CHECK(guess_workload(Format::porcupine, text, true).workload == Workload{WorkloadKind::model, Model::kv});
+  CHECK(guess_workload(Format::porcupine, text, true).workload ==
+        Workload{WorkloadKind::model, Model::kv});
   const ReadOperations read = operations_of(text, Model::kv);
   CHECK(read.vacuity.ok == 5);
   CHECK(check(read, {}).outcome == checkers::Verdict::Outcome::valid);
 }
 
-TEST_CASE("checking: Porcupine's kv text written by hand is invalid: two gets disagree on the order of appends") {
+TEST_CASE(
+    "checking: Porcupine's kv text written by hand is invalid: two gets disagree on the order of "
+    "appends") {
   const std::string text = file("porcupine-kv.txt");
   CHECK(detect_format(text) == Format::edn);
-  CHECK(guess_workload(Format::edn, text, true).workload == Workload{WorkloadKind::model, Model::kv});
+  CHECK(guess_workload(Format::edn, text, true).workload ==
+        Workload{WorkloadKind::model, Model::kv});
   const linearizability::Result result = check(operations_of(text, Model::kv), {});
   CHECK(result.outcome == checkers::Verdict::Outcome::invalid);
 }
 
 TEST_CASE("operations: values that are no numbers come back in the checker's words") {
   const ReadOperations read = operations_of(
-      "{:process 0 :type :invoke :f :write :key \"lamp\" :value :red}{:process 0 :type :ok :f :write :key \"lamp\" :value :red}"
-      "{:process 0 :type :invoke :f :read :key \"lamp\"}{:process 0 :type :ok :f :read :key \"lamp\" :value [1 :green]}",
+      "{:process 0 :type :invoke :f :write :key \"lamp\" :value :red}{:process 0 :type :ok :f "
+      ":write :key \"lamp\" :value :red}"
+      "{:process 0 :type :invoke :f :read :key \"lamp\"}{:process 0 :type :ok :f :read :key "
+      "\"lamp\" :value [1 :green]}",
       Model::register_);
   const linearizability::Result result = check(read, {});
   REQUIRE(result.outcome == checkers::Verdict::Outcome::invalid);
@@ -105,32 +115,38 @@ TEST_CASE("operations: values that are no numbers come back in the checker's wor
   CHECK(result.witness.back().text == "read -> [1 :green]");
 }
 
-TEST_CASE("operations: a failed operation is left out, an open one is indefinite, and its process may not begin another") {
+TEST_CASE(
+    "operations: a failed operation is left out, an open one is indefinite, and its process may "
+    "not begin another") {
   const ReadOperations read = operations_of(
       "{:process 0 :type :invoke :f :write :value 1}{:process 0 :type :fail :f :write :value 1}"
-      "{:process 1 :type :invoke :f :cas :value [1 2]}{:process 2 :type :invoke :f :read}{:process 2 :type :ok :f :read :value "
-      "nil}",
+      "{:process 1 :type :invoke :f :cas :value [1 2]}{:process 2 :type :invoke :f :read}{:process "
+      "2 :type :ok :f :read :value nil}",
       Model::register_);
-  const auto& operations = std::get<std::vector<linearizability::RegisterOperation>>(read.operations);
+  const auto& operations =
+      std::get<std::vector<linearizability::RegisterOperation>>(read.operations);
   REQUIRE(operations.size() == 2);
   CHECK(operations[0].source == 1);
   CHECK(!operations[0].ok());
   CHECK(operations[1].output.value == linearizability::nil);
   CHECK(read.vacuity.indefinite == 1);
-  CHECK(error_of("{:process 0 :type :invoke :f :read}{:process 0 :type :invoke :f :read}", Model::register_)
+  CHECK(error_of("{:process 0 :type :invoke :f :read}{:process 0 :type :invoke :f :read}",
+                 Model::register_)
             .starts_with("h:1:46: this process has an operation under way"));
   CHECK(error_of("{:process 0 :type :ok :f :read}", Model::register_)
             .starts_with("h:1:1: this completes an operation that was not invoked"));
   CHECK(error_of("{:process 0 :type :invoke :f :fly}", Model::register_)
-            .starts_with("h:1:30: \"fly\" is not an operation of a register: it has read, write, cas"));
+            .starts_with(
+                "h:1:30: \"fly\" is not an operation of a register: it has read, write, cas"));
   CHECK(error_of("{:process 0 :type :invoke :f :cas :value 3}", Model::register_) ==
         "h:1:42: the value of a cas is a pair: [expected new]");
 }
 
-TEST_CASE("transactions: what an operation wrote is known without its completion, what it read is not") {
+TEST_CASE(
+    "transactions: what an operation wrote is known without its completion, what it read is not") {
   const ReadTransactions read = transactions_of(
-      "{:process 0 :type :invoke :value [[:append :x 1] [:r :x nil]]}{:process 1 :type :invoke :value [[:append :x 2] [:r :y "
-      "nil]]}"
+      "{:process 0 :type :invoke :value [[:append :x 1] [:r :x nil]]}{:process 1 :type :invoke "
+      ":value [[:append :x 2] [:r :y nil]]}"
       "{:process 0 :type :info :value :timeout}",
       true);
   using transactions::Function;
@@ -143,18 +159,24 @@ TEST_CASE("transactions: what an operation wrote is known without its completion
 }
 
 TEST_CASE("transactions: completions without invocations say nothing about real time") {
-  const ReadTransactions read =
-      transactions_of("{:type :ok :value [[:append :x 1]]}{:type :ok :value [[:r :x []]]}{:type :ok :value [[:r :x [1]]]}", true);
+  const ReadTransactions read = transactions_of(
+      "{:type :ok :value [[:append :x 1]]}{:type :ok :value [[:r :x []]]}{:type :ok :value [[:r :x "
+      "[1]]]}",
+      true);
   CHECK(!read.history.has_realtime);
   CHECK(read.history.transactions.size() == 3);
   CHECK(check_transactions(read.history, {}).verdict.outcome == checkers::Verdict::Outcome::valid);
 }
 
-TEST_CASE("transactions: a session's read of 0, which no transaction wrote, is of the initial value") {
+TEST_CASE(
+    "transactions: a session's read of 0, which no transaction wrote, is of the initial value") {
   using transactions::nil;
-  CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false).history.operations_of(0)[0].value() == nil);
-  CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false).history.operations_of(2)[0].value() ==
-        transactions::Value(0));
+  CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false)
+            .history.operations_of(0)[0]
+            .value() == nil);
+  CHECK(transactions_of("r(1,0,0,0)\nw(2,0,0,1)\nr(2,0,0,2)\n", false)
+            .history.operations_of(2)[0]
+            .value() == transactions::Value(0));
 }
 
 TEST_CASE("workloads: the guess follows what operations do, and says so when it cannot tell") {
@@ -172,7 +194,8 @@ TEST_CASE("workloads: the guess follows what operations do, and says so when it 
   CHECK(guess("{:type :invoke :f :enqueue :value 1} {:type :invoke :f :drain}") == "total-queue");
   CHECK(guess("{:type :invoke :f :add :value 1} {:type :invoke :f :remove :value 1}") == "set");
   CHECK(guess("{:type :invoke :f :add :value 1} {:type :ok :f :read :value 1}") == "counter");
-  CHECK(guess("{:type :invoke :f :add :value -1} {:type :ok :f :read :value 1 :final? true}") == "pn-counter");
+  CHECK(guess("{:type :invoke :f :add :value -1} {:type :ok :f :read :value 1 :final? true}") ==
+        "pn-counter");
   CHECK(guess("{:type :invoke :f :read}") == "? operations read");
   CHECK(guess("{\"format\":\"faultline-history\",\"version\":1,\"model\":\"stack\"}\n") == "stack");
 }

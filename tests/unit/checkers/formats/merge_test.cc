@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/merged_reader.h"
-#include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/write/write_value.h"
 
 using namespace faultline;
@@ -36,8 +36,8 @@ std::vector<std::string> merged(Format format, const std::vector<std::string_vie
     const Result<bool> more = merge.reader->next(event);
     if (!more) lines.push_back(more.error().detail);
     if (!more || !*more) return lines;
-    lines.push_back(std::to_string(*event.time) + " " + std::to_string(event.process.value_or(-1)) + " " +
-                    std::string(to_string(event.type)));
+    lines.push_back(std::to_string(*event.time) + " " + std::to_string(event.process.value_or(-1)) +
+                    " " + std::string(to_string(event.type)));
     if (event.fields.contains("op")) lines.back() += " op " + to_edn(event.fields.find("op"));
   }
 }
@@ -47,11 +47,13 @@ using Lines = std::vector<std::string>;
 }  // namespace
 
 TEST_CASE("merging: events come by time, and a call before a return of the same time") {
-  CHECK(merged(Format::json,
-               {R"({"process":0,"type":"invoke","f":"read","time":5}{"process":0,"type":"ok","f":"read","time":9})",
-                R"({"process":1,"type":"invoke","f":"read","time":9}{"process":1,"type":"ok","f":"read","time":20})",
-                R"({"process":2,"type":"invoke","f":"read","time":1}{"process":"nemesis","type":"info","f":"kill","time":6})"}) ==
-        Lines{"1 2 invoke", "5 0 invoke", "6 -1 info", "9 1 invoke", "9 0 ok", "20 1 ok"});
+  CHECK(
+      merged(
+          Format::json,
+          {R"({"process":0,"type":"invoke","f":"read","time":5}{"process":0,"type":"ok","f":"read","time":9})",
+           R"({"process":1,"type":"invoke","f":"read","time":9}{"process":1,"type":"ok","f":"read","time":20})",
+           R"({"process":2,"type":"invoke","f":"read","time":1}{"process":"nemesis","type":"info","f":"kill","time":6})"}) ==
+      Lines{"1 2 invoke", "5 0 invoke", "6 -1 info", "9 1 invoke", "9 0 ok", "20 1 ok"});
 }
 
 TEST_CASE("merging: an order that the clock does not tell is not guessed") {
@@ -59,24 +61,27 @@ TEST_CASE("merging: an order that the clock does not tell is not guessed") {
       Format::json,
       {R"({"process":0,"type":"invoke","time":1}{"process":0,"type":"ok","time":5})",
        R"({"process":1,"type":"invoke","time":2}{"process":1,"type":"ok","time":5}{"process":1,"type":"invoke","time":5})"});
-  CHECK(
-      lines.back() ==
-      "b:1:109: at this time an operation of a ended, and one of this file began after another event: their order is "
-      "unknown; record times with a finer clock");
+  CHECK(lines.back() ==
+        "b:1:109: at this time an operation of a ended, and one of this file began after another "
+        "event: their order is unknown; record times with a finer clock");
   // Within one file the order is known.
-  CHECK(merged(Format::json, {R"({"process":1,"type":"ok","time":5}{"process":1,"type":"invoke","time":5})"}) ==
+  CHECK(merged(Format::json,
+               {R"({"process":1,"type":"ok","time":5}{"process":1,"type":"invoke","time":5})"}) ==
         Lines{"5 1 ok", "5 1 invoke"});
 }
 
 TEST_CASE("merging: what does not belong together is refused, with the location") {
-  CHECK(merged(Format::json, {R"({"process":7,"type":"invoke","time":1})", R"({"process":7,"type":"invoke","time":2})"}).back() ==
+  CHECK(merged(Format::json, {R"({"process":7,"type":"invoke","time":1})",
+                              R"({"process":7,"type":"invoke","time":2})"})
+            .back() ==
         "b:1:12: process 7 is in a as well; give the clients of all files different numbers");
   CHECK(merged(Format::json, {R"({"process":7,"type":"invoke"})"}).back() ==
         "a:1:1: to be merged, each event needs its \"time\", by a clock common to all files");
   CHECK(merged(Format::json, {R"({"type":"invoke","time":2})"}).back() ==
         "a:1:1: to be merged, each event needs its \"process\"");
-  CHECK(merged(Format::json, {R"({"process":7,"type":"invoke","time":3}{"process":7,"type":"ok","time":2})"}).back() ==
-        "a:1:71: this event is earlier than the one before it");
+  CHECK(merged(Format::json,
+               {R"({"process":7,"type":"invoke","time":3}{"process":7,"type":"ok","time":2})"})
+            .back() == "a:1:71: this event is earlier than the one before it");
   CHECK(merged(Format::sessions, {"r(1,2,3,4)\n"}).back() ==
         "a:1:1: to be merged, each event needs its \"time\", by a clock common to all files");
   CHECK(merged(Format::jsonl, {R"({"format":"faultline-history","version":1,"model":"kv"})",
@@ -85,21 +90,28 @@ TEST_CASE("merging: what does not belong together is refused, with the location"
 }
 
 TEST_CASE("merging: the operations of files that count for themselves are told apart") {
-  CHECK(merged(Format::json, {R"({"process":0,"op":0,"type":"invoke","time":5}{"process":0,"op":0,"type":"ok","time":9})",
-                              R"({"process":1,"op":0,"type":"invoke","time":6}{"process":1,"op":0,"type":"ok","time":7})"}) ==
-        Lines{"5 0 invoke op 0", "6 1 invoke op 1", "7 1 ok op 1", "9 0 ok op 0"});
+  CHECK(
+      merged(
+          Format::json,
+          {R"({"process":0,"op":0,"type":"invoke","time":5}{"process":0,"op":0,"type":"ok","time":9})",
+           R"({"process":1,"op":0,"type":"invoke","time":6}{"process":1,"op":0,"type":"ok","time":7})"}) ==
+      Lines{"5 0 invoke op 0", "6 1 invoke op 1", "7 1 ok op 1", "9 0 ok op 0"});
 }
 
 TEST_CASE("merging: logs of our own format become one log, whose partitions are those of all") {
   const Merge merge(
       Format::jsonl,
       {"{\"format\":\"faultline-history\",\"version\":1,\"partitions\":[\"t\"]}\n"
-       "{\"time\":90,\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"crash\",\"value\":{\"target\":\"node 0\",\"end\":95}}\n"
-       "{\"index\":0,\"time\":10,\"op\":0,\"process\":0,\"type\":\"invoke\",\"f\":\"txn\",\"value\":[[\"t\",null,1]]}\n"
-       "{\"index\":1,\"time\":40,\"op\":0,\"process\":0,\"type\":\"ok\",\"f\":\"txn\",\"value\":[[\"t\",0,1]],\"decided\":1}\n",
+       "{\"time\":90,\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"crash\",\"value\":{"
+       "\"target\":\"node 0\",\"end\":95}}\n"
+       "{\"index\":0,\"time\":10,\"op\":0,\"process\":0,\"type\":\"invoke\",\"f\":\"txn\","
+       "\"value\":[[\"t\",null,1]]}\n"
+       "{\"index\":1,\"time\":40,\"op\":0,\"process\":0,\"type\":\"ok\",\"f\":\"txn\",\"value\":[["
+       "\"t\",0,1]],\"decided\":1}\n",
        "{\"format\":\"faultline-history\",\"version\":1,\"partitions\":[\"u\"]}\n"
        "{\"index\":0,\"time\":5,\"op\":0,\"process\":1,\"type\":\"invoke\",\"f\":\"poll\"}\n"
-       "{\"index\":1,\"time\":20,\"op\":0,\"process\":1,\"type\":\"ok\",\"f\":\"poll\",\"value\":[[\"t\",0,1]]}\n"});
+       "{\"index\":1,\"time\":20,\"op\":0,\"process\":1,\"type\":\"ok\",\"f\":\"poll\",\"value\":[["
+       "\"t\",0,1]]}\n"});
   const Result<checkers::LogHistory> history = read_log(*merge.reader);
   INFO((history ? "" : history.error().detail));
   REQUIRE(history.has_value());

@@ -15,11 +15,11 @@
 #include <sstream>
 
 #include "checkers/formats/convert/convert.h"
-#include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/convert/to_messaging.h"
 #include "checkers/formats/convert/to_operations.h"
 #include "checkers/formats/convert/to_transactions.h"
+#include "checkers/formats/history_jsonl.h"
 
 using namespace faultline;
 using namespace faultline::formats;
@@ -32,12 +32,13 @@ struct Converted {
   LeftOut left_out;
 };
 
-Converted converted(std::string_view text, Format from, Format to, const Workload& workload, bool lossy = false) {
+Converted converted(std::string_view text, Format from, Format to, const Workload& workload,
+                    bool lossy = false) {
   Converted result;
   TextInput input(text, "h");
   const auto reader = make_reader(from, input);
-  const Result<LeftOut> done =
-      convert(*reader, from, to, {.workload = workload, .lossy = lossy}, [&](std::string_view piece) { result.text += piece; });
+  const Result<LeftOut> done = convert(*reader, from, to, {.workload = workload, .lossy = lossy},
+                                       [&](std::string_view piece) { result.text += piece; });
   if (done) result.left_out = *done;
   if (!done) result.error = done.error().detail;
   return result;
@@ -56,7 +57,8 @@ std::string feed(EventReader& reader, Converter& converter) {
 }
 
 template <class M, class Operation>
-std::string operations_text(const M& model, const ReadOperations& read, const std::vector<Operation>& operations) {
+std::string operations_text(const M& model, const ReadOperations& read,
+                            const std::vector<Operation>& operations) {
   // Events are ranked: a format without failed operations has fewer of them.
   std::map<std::uint32_t, std::size_t> rank;
   for (const Operation& operation : operations) {
@@ -69,9 +71,11 @@ std::string operations_text(const M& model, const ReadOperations& read, const st
   for (const Operation& operation : operations) {
     std::string key;
     if constexpr (requires { operation.input.key; }) key = read.keys[operation.input.key];
-    text += fmt::format("{} {}..{} {} {}\n", operation.process, rank[operation.invoke_index],
-                        operation.ok() ? std::to_string(rank[operation.completion_index]) : "", key,
-                        to_text(model.describe(operation.input, operation.ok() ? &operation.output : nullptr), names_of(read)));
+    text += fmt::format(
+        "{} {}..{} {} {}\n", operation.process, rank[operation.invoke_index],
+        operation.ok() ? std::to_string(rank[operation.completion_index]) : "", key,
+        to_text(model.describe(operation.input, operation.ok() ? &operation.output : nullptr),
+                names_of(read)));
   }
   return text;
 }
@@ -107,12 +111,14 @@ std::string model_text(EventReader& reader, Model model) {
 std::string log_text(EventReader& reader) {
   Result<checkers::LogHistory> history = read_log(reader);
   if (!history) return "error: " + history.error().detail;
-  for (checkers::LogOperation& operation : history->operations) operation.invoked = operation.completed = Time{};
+  for (checkers::LogOperation& operation : history->operations)
+    operation.invoked = operation.completed = Time{};
   history->faults.clear();
   return write_history(*history);
 }
 
-std::string mop_text(const transactions::TransactionHistory& history, const transactions::MicroOperation& mop) {
+std::string mop_text(const transactions::TransactionHistory& history,
+                     const transactions::MicroOperation& mop) {
   using transactions::Function;
   std::string text = fmt::format(" {}", history.key_name(mop.key()));
   switch (mop.function()) {
@@ -123,7 +129,8 @@ std::string mop_text(const transactions::TransactionHistory& history, const tran
     case Function::read_list: break;
   }
   text += " read [";
-  for (const std::uint32_t code : history.list_of(mop)) text += history.value_text(transactions::Value(code)) + " ";
+  for (const std::uint32_t code : history.list_of(mop))
+    text += history.value_text(transactions::Value(code)) + " ";
   return text + "]";
 }
 
@@ -139,7 +146,8 @@ std::string transactions_text(EventReader& reader, bool lists, bool timed) {
     std::string& text = sessions[transaction.process];
     const bool ok = transaction.outcome == checkers::Outcome::ok;
     const std::string outcome(to_string(transaction.outcome));
-    if (timed) text += fmt::format("{} to {}", transaction.invoke_index, transaction.completion_index);
+    if (timed)
+      text += fmt::format("{} to {}", transaction.invoke_index, transaction.completion_index);
     if (timed || (ok && transaction.count > 0)) text += outcome;
     for (const transactions::MicroOperation& mop : history.operations_of(i)) {
       if (timed || ok) text += mop_text(history, mop);
@@ -158,18 +166,22 @@ std::string messaging_text(EventReader& reader, messaging::Checker checker) {
   MessagingConverter converter(checker);
   Event event;
   for (Result<bool> more = reader.next(event); more && *more; more = reader.next(event)) {
-    if (const Result<> added = converter.add(event, reader); !added) return "error: " + added.error().detail;
+    if (const Result<> added = converter.add(event, reader); !added)
+      return "error: " + added.error().detail;
   }
   const messaging::History history = std::move(converter).take();
   std::string text;
   for (const messaging::Operation& done : history.operations) {
-    text += fmt::format("{} {} {}..{} key {} final {} empty {}: {}\n", static_cast<int>(done.function), to_string(done.outcome),
-                        done.begin, done.end, done.key, done.is_final, done.found_empty, fmt::join(history.values_of(done), " "));
+    text +=
+        fmt::format("{} {} {}..{} key {} final {} empty {}: {}\n", static_cast<int>(done.function),
+                    to_string(done.outcome), done.begin, done.end, done.key, done.is_final,
+                    done.found_empty, fmt::join(history.values_of(done), " "));
   }
   return text;
 }
 
-std::string meaning(std::string_view text, Format format, const Workload& workload, bool timed = true) {
+std::string meaning(std::string_view text, Format format, const Workload& workload,
+                    bool timed = true) {
   TextInput input(text, "h");
   const auto reader = make_reader(format, input);
   switch (workload.kind) {
@@ -182,7 +194,8 @@ std::string meaning(std::string_view text, Format format, const Workload& worklo
   return "";
 }
 
-// A random history, as EDN. Each step is of a process, which begins an operation if it has none under way, and else ends it.
+// A random history, as EDN. Each step is of a process, which begins an operation if it has none
+// under way, and else ends it.
 struct Step {
   std::uint8_t process = 0;
   std::uint8_t choice = 0;  // of a function, or of an outcome
@@ -217,23 +230,28 @@ Grammar grammar_of(const Workload& workload, const Step& step) {
   const auto pick = [&](std::vector<Grammar> of) { return of[step.choice % of.size()]; };
   if (workload.kind == WorkloadKind::list_append) {
     const std::string list = "[" + number + " " + value + "]";
-    return pick({{"txn", "[[:append x " + number + "] [:r :y nil]]", "[[:append x " + number + "] [:r :y " + list + "]]"},
+    return pick({{"txn", "[[:append x " + number + "] [:r :y nil]]",
+                  "[[:append x " + number + "] [:r :y " + list + "]]"},
                  {"txn", "[[:r 3 nil]]", "[[:r 3 nil]]"},
-                 {"txn", "[[:r 3 nil] [:append 3 " + value + "]]", "[[:r 3 []] [:append 3 " + value + "]]"}});
+                 {"txn", "[[:r 3 nil] [:append 3 " + value + "]]",
+                  "[[:r 3 []] [:append 3 " + value + "]]"}});
   }
   if (workload.kind == WorkloadKind::rw_register) {
     // The session notation knows no texts, and 0 is special to it: both are to be rare.
     const std::string odd = step.detail % 16 == 0 ? value : std::to_string(step.number | 1);
-    return pick({{"txn", "[[:w 1 " + odd + "] [:r 2 nil]]", "[[:w 1 " + odd + "] [:r 2 " + odd + "]]"},
-                 {"txn", "[[:r 3 nil]]", "[[:r 3 nil]]"},
-                 {"txn", "[[:r 1 nil] [:w 2 " + odd + "]]", "[[:r 1 nil] [:w 2 " + odd + "]]"}});
+    return pick(
+        {{"txn", "[[:w 1 " + odd + "] [:r 2 nil]]", "[[:w 1 " + odd + "] [:r 2 " + odd + "]]"},
+         {"txn", "[[:r 3 nil]]", "[[:r 3 nil]]"},
+         {"txn", "[[:r 1 nil] [:w 2 " + odd + "]]", "[[:r 1 nil] [:w 2 " + odd + "]]"}});
   }
   if (workload.kind == WorkloadKind::log) {
     return pick({{"send", "[[:send k " + number + "] [:send 3 7]]",
                   "[[:send k [" + std::to_string(step.detail) + " " + number + "]] [:send 3 7]]"},
-                 {"poll", "[[:poll]]", "[[:poll {k [[0 " + number + "] [1 5]] 3 [[2 2]]}] [:poll {k [[2 6]]}]]"},
+                 {"poll", "[[:poll]]",
+                  "[[:poll {k [[0 " + number + "] [1 5]] 3 [[2 2]]}] [:poll {k [[2 6]]}]]"},
                  {"poll", "[[:poll]]", "[[:poll {}]]"},
-                 {"txn", "[[:send k " + number + "] [:poll]]", "[[:send k [4 " + number + "]] [:poll {k [[4 " + number + "]]}]]"},
+                 {"txn", "[[:send k " + number + "] [:poll]]",
+                  "[[:send k [4 " + number + "]] [:poll {k [[4 " + number + "]]}]]"},
                  {"assign", "[k 3]", ""},
                  {"subscribe", "[k]", ""}});
   }
@@ -248,13 +266,17 @@ Grammar grammar_of(const Workload& workload, const Step& step) {
                    {"put", "[" + key + " " + value + "]", ""},
                    {"append", "[" + key + " " + value + "]", ""}});
     case Model::multi_register:
-      return {"txn", "[[:write x " + value + "] [:read y nil]]", "[[:write x " + value + "] [:read y " + number + "]]"};
+      return {"txn", "[[:write x " + value + "] [:read y nil]]",
+              "[[:write x " + value + "] [:read y " + number + "]]"};
     case Model::mutex:
     case Model::owned_mutex: return pick({{"acquire", "nil", ""}, {"release", "nil", ""}});
     case Model::set:
-      return pick(
-          {{"add", value, ""}, {"remove", value, ""}, {"contains", value, "true"}, {"read", "nil", "#{1 " + number + "0}"}});
-    case Model::queue: return pick({{"enqueue", value, ""}, {"dequeue", "nil", value}, {"dequeue", "nil", "nil"}});
+      return pick({{"add", value, ""},
+                   {"remove", value, ""},
+                   {"contains", value, "true"},
+                   {"read", "nil", "#{1 " + number + "0}"}});
+    case Model::queue:
+      return pick({{"enqueue", value, ""}, {"dequeue", "nil", value}, {"dequeue", "nil", "nil"}});
     case Model::stack: return pick({{"push", value, ""}, {"pop", "nil", value}});
     case Model::log:
       return pick({{"append", value, "[3 " + value + "]"},
@@ -288,8 +310,8 @@ std::string history_text(const Workload& workload, const Steps& steps) {
     const std::string_view type = begins ? "invoke" : completion_word(step);
     const std::string& value = type == "ok" && !is.responded.empty() ? is.responded : is.asked;
     time += step.detail;
-    text += fmt::format("{{:process {}, :type :{}, :f :{}, :value {}, :time {}{}}}\n", who, type, is.f, value, time,
-                        type == "info" ? ", :error \"timed out\"" : "");
+    text += fmt::format("{{:process {}, :type :{}, :f :{}, :value {}, :time {}{}}}\n", who, type,
+                        is.f, value, time, type == "info" ? ", :error \"timed out\"" : "");
     if (!begins) busy.erase(open);
   }
   return text;
@@ -297,13 +319,15 @@ std::string history_text(const Workload& workload, const Steps& steps) {
 
 // JSON has no keywords: a text is what comes nearest.
 std::string without_keywords(std::string text) {
-  for (std::size_t at = text.find(":word"); at != std::string::npos; at = text.find(":word", at)) text.replace(at, 5, "\"word\"");
+  for (std::size_t at = text.find(":word"); at != std::string::npos; at = text.find(":word", at))
+    text.replace(at, 5, "\"word\"");
   return text;
 }
 
 const std::vector<Workload>& workloads() {
   static const std::vector<Workload> all = [] {
-    std::vector<Workload> list{{WorkloadKind::log}, {WorkloadKind::list_append}, {WorkloadKind::rw_register}};
+    std::vector<Workload> list{
+        {WorkloadKind::log}, {WorkloadKind::list_append}, {WorkloadKind::rw_register}};
     for (const Model model : all_models()) list.push_back({WorkloadKind::model, model});
     return list;
   }();
@@ -312,7 +336,9 @@ const std::vector<Workload>& workloads() {
 
 }  // namespace
 
-TEST_CASE("writing: a random history of any kind, written in any format and read again, is the same or was refused") {
+TEST_CASE(
+    "writing: a random history of any kind, written in any format and read again, is the same or "
+    "was refused") {
   std::map<std::string, int> written;
   for (const Workload& workload : workloads()) {
     for (const Format to : all_formats()) {
@@ -326,7 +352,8 @@ TEST_CASE("writing: a random history of any kind, written in any format and read
         ++written[name];
         const std::string wanted = meaning(text, Format::edn, workload, timed);
         const bool has_keywords = to == Format::edn || to == Format::jepsen_log;
-        RC_ASSERT(meaning(result.text, to, workload, timed) == (has_keywords ? wanted : without_keywords(wanted)));
+        RC_ASSERT(meaning(result.text, to, workload, timed) ==
+                  (has_keywords ? wanted : without_keywords(wanted)));
         // And back: what came out is as good a source as any.
         const Converted back = converted(result.text, to, Format::jsonl, workload);
         RC_ASSERT(back.error == "");
@@ -339,14 +366,18 @@ TEST_CASE("writing: a random history of any kind, written in any format and read
     for (const Format to : {Format::jsonl, Format::json, Format::edn, Format::jepsen_log})
       CHECK(written[fmt::format("{} as {}", to_string(workload), to_string(to))] > 90);
   }
-  for (const char* name : {"register as porcupine", "kv as porcupine", "set as porcupine", "queue as porcupine",
-                           "mutex as porcupine", "multi-register as porcupine"})
+  for (const char* name :
+       {"register as porcupine", "kv as porcupine", "set as porcupine", "queue as porcupine",
+        "mutex as porcupine", "multi-register as porcupine"})
     CHECK(written[name] > 90);
   CHECK(written["elle-register as sessions"] > 0);  // few histories are what sessions can say
 }
 
-TEST_CASE("writing: every history of the corpus, in every format that can express it, is the same history") {
-  const std::filesystem::path corpus = std::filesystem::path(FAULTLINE_TESTDATA) / "../../checkers/corpus";
+TEST_CASE(
+    "writing: every history of the corpus, in every format that can express it, is the same "
+    "history") {
+  const std::filesystem::path corpus =
+      std::filesystem::path(FAULTLINE_TESTDATA) / "../../checkers/corpus";
   std::map<Format, int> written;
   for (const auto& entry : std::filesystem::directory_iterator(corpus)) {
     if (entry.path().filename() == "manifest.json") continue;
@@ -357,8 +388,9 @@ TEST_CASE("writing: every history of the corpus, in every format that can expres
     const std::optional<Format> from = detect_format(text);
     REQUIRE(from.has_value());
     const Guess guess = guess_workload(*from, text, true);
-    if (!guess.workload) continue;                                               // the manifest says what it is about
-    if (meaning(text, *from, *guess.workload).starts_with("error: ")) continue;  // it is there as bad input
+    if (!guess.workload) continue;  // the manifest says what it is about
+    // it is there as bad input
+    if (meaning(text, *from, *guess.workload).starts_with("error: ")) continue;
     for (const Format to : all_formats()) {
       const Converted result = converted(text, *from, to, *guess.workload);
       if (!result.error.empty()) continue;
@@ -367,7 +399,8 @@ TEST_CASE("writing: every history of the corpus, in every format that can expres
       CHECK(detect_format(result.text) == to);
       const bool timed = to != Format::sessions && from != Format::sessions;
       // Names of values may lose their colons; the corpus has none in values.
-      CHECK(meaning(result.text, to, *guess.workload, timed) == meaning(text, *from, *guess.workload, timed));
+      CHECK(meaning(result.text, to, *guess.workload, timed) ==
+            meaning(text, *from, *guess.workload, timed));
     }
   }
   CHECK(written[Format::jsonl] > 130);
@@ -398,7 +431,8 @@ TEST_CASE("writing: each format looks as its users expect") {
         "{\"time\":6,\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"kill\",\"value\":\"n1\"}\n"
         "{\"time\":6,\"process\":1,\"type\":\"invoke\",\"f\":\"read\",\"value\":[\"x\",null]}\n"
         "{\"time\":6,\"process\":1,\"type\":\"ok\",\"f\":\"read\",\"value\":[\"x\",1]}\n"
-        "{\"time\":9,\"process\":0,\"type\":\"info\",\"f\":\"cas\",\"value\":[\"x\",[1,2]],\"error\":\"timeout\"}\n");
+        "{\"time\":9,\"process\":0,\"type\":\"info\",\"f\":\"cas\",\"value\":[\"x\",[1,2]],"
+        "\"error\":\"timeout\"}\n");
   CHECK(converted(small_register, Format::edn, Format::jepsen_log, registers).text ==
         "0\t:invoke\t:cas\t[x [1 2]]\n"
         ":nemesis\t:info\t:kill\t\"n1\"\n"
@@ -407,19 +441,23 @@ TEST_CASE("writing: each format looks as its users expect") {
         "0\t:info\t:cas\t[x [1 2]]\t:timeout\n");
   const Converted porcupine = converted(small_register, Format::edn, Format::porcupine, registers);
   CHECK(porcupine.text ==
-        "{\"ClientId\":1,\"Input\":{\"op\":\"read\",\"key\":\"x\"},\"Call\":6,\"Output\":{\"value\":1},\"Return\":7}\n"
-        "{\"ClientId\":0,\"Input\":{\"op\":\"cas\",\"key\":\"x\",\"from\":1,\"to\":2},\"Call\":5,\"Output\":null,\"Return\":null}"
+        "{\"ClientId\":1,\"Input\":{\"op\":\"read\",\"key\":\"x\"},\"Call\":6,\"Output\":{"
+        "\"value\":1},\"Return\":7}\n"
+        "{\"ClientId\":0,\"Input\":{\"op\":\"cas\",\"key\":\"x\",\"from\":1,\"to\":2},\"Call\":5,"
+        "\"Output\":null,\"Return\":null}"
         "\n");
   CHECK(porcupine.left_out == LeftOut{{"events of faults", 1}});
   CHECK(converted(porcupine.text, Format::porcupine, Format::edn, registers).text ==
         "{:time 5 :process 0 :type :invoke :f :cas :value [\"x\" [1 2]] :op 1}\n"
         "{:time 6 :process 1 :type :invoke :f :read :value [\"x\" nil] :op 0}\n"
         "{:time 7 :process 1 :type :ok :f :read :value [\"x\" 1] :op 0}\n");
-  CHECK(converted("{:process 4, :type :ok, :f :txn, :value [[:w 1 5] [:r 2 nil]]}\n{:process 4, :type :fail, :f :txn, :value "
-                  "[[:w 2 7]]}\n",
+  CHECK(converted("{:process 4, :type :ok, :f :txn, :value [[:w 1 5] [:r 2 nil]]}\n{:process 4, "
+                  ":type :fail, :f :txn, :value [[:w 2 7]]}\n",
                   Format::edn, Format::sessions, transactions_of_registers)
             .text == "w(1,5,4,0)\nr(2,0,4,0)\nw(2,7,4,-1)\n");
-  CHECK(converted("r(1,0,0,0)\nr(2,0,0,0)\nw(2,0,1,1)\n", Format::sessions, Format::json, transactions_of_registers).text ==
+  CHECK(converted("r(1,0,0,0)\nr(2,0,0,0)\nw(2,0,1,1)\n", Format::sessions, Format::json,
+                  transactions_of_registers)
+            .text ==
         "{\"process\":0,\"type\":\"ok\",\"f\":\"txn\",\"value\":[[\"r\",1,null],[\"r\",2,0]]}\n"
         "{\"process\":1,\"type\":\"ok\",\"f\":\"txn\",\"value\":[[\"w\",2,0]]}\n");
 }
@@ -432,30 +470,42 @@ TEST_CASE("writing: what a format cannot say is refused where it stands, or left
   const std::string group =
       "{\"format\":\"faultline-history\",\"version\":1}\n"
       "{\"time\":1,\"process\":0,\"type\":\"invoke\",\"f\":\"poll\",\"group\":\"g\"}\n"
-      "{\"time\":2,\"process\":0,\"type\":\"ok\",\"f\":\"poll\",\"value\":[[\"t\",0,5]],\"end\":[\"t\",1]}\n"
-      "{\"time\":3,\"process\":0,\"type\":\"invoke\",\"f\":\"commit\",\"value\":[[\"t\",1]],\"group\":\"g\"}\n";
+      "{\"time\":2,\"process\":0,\"type\":\"ok\",\"f\":\"poll\",\"value\":[[\"t\",0,5]],\"end\":["
+      "\"t\",1]}\n"
+      "{\"time\":3,\"process\":0,\"type\":\"invoke\",\"f\":\"commit\",\"value\":[[\"t\",1]],"
+      "\"group\":\"g\"}\n";
   CHECK_THAT(error(group, Format::jsonl, Format::edn, log),
-             Catch::Contains("op 0, process 0") && Catch::Contains("can express exact ends of polls; --lossy leaves this out"));
+             Catch::Contains("op 0, process 0") &&
+                 Catch::Contains("can express exact ends of polls; --lossy leaves this out"));
   const Converted lossy = converted(group, Format::jsonl, Format::edn, log, true);
   CHECK(lossy.error == "");
-  CHECK(lossy.left_out == LeftOut{{"exact ends of polls", 1}, {"groups and their generations", 1}, {"operations commit", 1}});
+  CHECK(lossy.left_out == LeftOut{{"exact ends of polls", 1},
+                                  {"groups and their generations", 1},
+                                  {"operations commit", 1}});
   CHECK(lossy.text ==
         "{:time 1 :process 0 :type :invoke :f :poll :value [[:poll]]}\n"
         "{:time 2 :process 0 :type :ok :f :poll :value [[:poll {\"t\" [[0 5]]}]]}\n");
   CHECK(error(small_register, Format::edn, Format::sessions, registers) ==
-        "a history of register cannot be written as sessions, which has transactions that read and write registers");
-  CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 \"a\"]]}", Format::edn, Format::sessions,
-              transactions_of_registers) == "h:1:46: the format sessions has integers as keys and values");
-  CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 1]]}", Format::edn, Format::sessions,
-              transactions_of_registers) == "the format sessions cannot express a transaction that never ended and writes");
-  CHECK(error("{:process 0, :type :ok, :f :txn, :value [[:w 1 0]]}\n{:process 1, :type :ok, :f :txn, :value [[:r 1 nil]]}",
+        "a history of register cannot be written as sessions, which has transactions that read and "
+        "write registers");
+  CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 \"a\"]]}", Format::edn,
+              Format::sessions, transactions_of_registers) ==
+        "h:1:46: the format sessions has integers as keys and values");
+  CHECK(error("{:process 0, :type :invoke, :f :txn, :value [[:w 1 1]]}", Format::edn,
+              Format::sessions, transactions_of_registers) ==
+        "the format sessions cannot express a transaction that never ended and writes");
+  CHECK(error("{:process 0, :type :ok, :f :txn, :value [[:w 1 0]]}\n{:process 1, :type :ok, :f "
+              ":txn, :value [[:r 1 nil]]}",
               Format::edn, Format::sessions, transactions_of_registers) ==
-        "the format sessions takes 0 for the initial value, but key 1 is written as 0 and was read before it had a value");
+        "the format sessions takes 0 for the initial value, but key 1 is written as 0 and was read "
+        "before it had a value");
   CHECK(error("{:type :invoke, :f :read}", Format::edn, Format::jepsen_log, registers) ==
         "h:1:1: the format jepsen-log needs the process of each event");
-  CHECK(error("{:process 1 :op 1 :type :invoke, :f :read}\n{:process 1 :op 2 :type :invoke, :f :read}", Format::edn,
-              Format::jepsen_log,
-              registers) == "h:2:11: the format jepsen-log can only have one operation of a process under way");
-  CHECK(error("{:process 1 :type :ok, :f :read, :value 1}", Format::edn, Format::porcupine, registers) ==
-        "h:1:1: the format porcupine needs the invocation of each operation");
+  CHECK(
+      error(
+          "{:process 1 :op 1 :type :invoke, :f :read}\n{:process 1 :op 2 :type :invoke, :f :read}",
+          Format::edn, Format::jepsen_log, registers) ==
+      "h:2:11: the format jepsen-log can only have one operation of a process under way");
+  CHECK(error("{:process 1 :type :ok, :f :read, :value 1}", Format::edn, Format::porcupine,
+              registers) == "h:1:1: the format porcupine needs the invocation of each operation");
 }

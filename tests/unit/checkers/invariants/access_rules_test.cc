@@ -7,8 +7,10 @@
 namespace faultline::checkers {
 namespace {
 
-std::string access_verdict(const Right& right, Duration known_until, Duration completed, bool passed) {
-  const std::vector<Finding> found = check_access(right, {1, Time(known_until), Time(completed), passed});
+std::string access_verdict(const Right& right, Duration known_until, Duration completed,
+                           bool passed) {
+  const std::vector<Finding> found =
+      check_access(right, {1, Time(known_until), Time(completed), passed});
   return found.empty() ? "valid" : found.front().anomaly + "/" + found.front().variant;
 }
 
@@ -16,9 +18,12 @@ const Right granted_and_revoked{"Write", {Time(1s), Time(2s)}, {Time(5s), Time(6
 
 }  // namespace
 
-TEST_CASE("access: a request passes neither before its right is asked for, nor when the server must know that it is revoked") {
+TEST_CASE(
+    "access: a request passes neither before its right is asked for, nor when the server must know "
+    "that it is revoked") {
   CHECK(access_verdict({"Delete"}, 0s, 9s, true) == "unauthorized-access/never-granted");
-  CHECK(access_verdict(granted_and_revoked, 0s, 900ms, true) == "unauthorized-access/never-granted");
+  CHECK(access_verdict(granted_and_revoked, 0s, 900ms, true) ==
+        "unauthorized-access/never-granted");
   CHECK(access_verdict(granted_and_revoked, 7s, 7s, true) == "unauthorized-access/revoked");
   CHECK(access_verdict(granted_and_revoked, 7s, 7s, false) == "valid");
 }
@@ -28,7 +33,9 @@ TEST_CASE("access: a request is not refused while the server must know of its ri
   CHECK(access_verdict(granted_and_revoked, 3s, 4s, true) == "valid");
 }
 
-TEST_CASE("access: a server may go either way on a change that is under way, unacknowledged, or that it need not know yet") {
+TEST_CASE(
+    "access: a server may go either way on a change that is under way, unacknowledged, or that it "
+    "need not know yet") {
   const bool passed = GENERATE(false, true);
   CHECK(access_verdict(granted_and_revoked, 1500ms, 1600ms, passed) == "valid");
   CHECK(access_verdict(granted_and_revoked, 3s, 5500ms, passed) == "valid");
@@ -36,7 +43,9 @@ TEST_CASE("access: a server may go either way on a change that is under way, una
   CHECK(access_verdict({"Write", {Time(1s)}}, 9s, 9s, passed) == "valid");
 }
 
-TEST_CASE("access: a server knows what came before its start, and before any right that it has honoured") {
+TEST_CASE(
+    "access: a server knows what came before its start, and before any right that it has "
+    "honoured") {
   ServerKnowledge servers;
   servers.started(1, Time(500ms));
   servers.honoured(1, {"Delete"});

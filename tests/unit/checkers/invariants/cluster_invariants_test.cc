@@ -11,19 +11,23 @@ using namespace faultline::checkers;
 
 namespace {
 
-QuorumSnapshot node(std::int32_t id, std::int64_t term, std::vector<EntrySnapshot> entries, std::int64_t commit_index = 0) {
+QuorumSnapshot node(std::int32_t id, std::int64_t term, std::vector<EntrySnapshot> entries,
+                    std::int64_t commit_index = 0) {
   return {.node = id, .term = term, .commit_index = commit_index, .entries = std::move(entries)};
 }
 
-ReplicaSnapshot replica(std::int32_t id, std::vector<RecordAt> records, std::int64_t high_watermark) {
+ReplicaSnapshot replica(std::int32_t id, std::vector<RecordAt> records,
+                        std::int64_t high_watermark) {
   return {.node = id, .high_watermark = high_watermark, .records = records, .durable = records};
 }
 
 }  // namespace
 
-TEST_CASE("quorum invariants: logs with an entry of one index and term agree on everything before it") {
+TEST_CASE(
+    "quorum invariants: logs with an entry of one index and term agree on everything before it") {
   const QuorumSnapshot a = node(1, 2, {{1, 10}, {2, 20}});
-  has_only(check_quorum(std::vector{a, node(2, 2, {{1, 11}, {2, 20}})}), anomaly::logs_do_not_match);
+  has_only(check_quorum(std::vector{a, node(2, 2, {{1, 11}, {2, 20}})}),
+           anomaly::logs_do_not_match);
   CHECK(check_quorum(std::vector{a, node(2, 3, {{1, 10}, {3, 30}})}).empty());
   QuorumSnapshot compacted = node(2, 2, {{2, 20}});
   compacted.first_index = 2;
@@ -32,7 +36,8 @@ TEST_CASE("quorum invariants: logs with an entry of one index and term agree on 
 
 TEST_CASE("quorum invariants: what two nodes hold for committed is the same") {
   const QuorumSnapshot a = node(1, 3, {{1, 10}, {2, 20}}, 2);
-  has_only(check_quorum(std::vector{a, node(2, 3, {{1, 10}, {3, 30}}, 2)}), anomaly::committed_differs);
+  has_only(check_quorum(std::vector{a, node(2, 3, {{1, 10}, {3, 30}}, 2)}),
+           anomaly::committed_differs);
   CHECK(check_quorum(std::vector{a, node(2, 3, {{1, 10}, {3, 30}}, 1)}).empty());
 }
 
@@ -45,7 +50,9 @@ TEST_CASE("quorum invariants: a leader has what was committed in terms up to its
   CHECK(check_quorum(std::vector{follower, leader}).empty());
 }
 
-TEST_CASE("quorum invariants: terms never go back, the commit index not in one incarnation, what is committed stays") {
+TEST_CASE(
+    "quorum invariants: terms never go back, the commit index not in one incarnation, what is "
+    "committed stays") {
   const QuorumSnapshot before = node(1, 3, {{1, 10}, {2, 20}}, 1);
   QuorumSnapshot after = before;
   after.entries[1] = {3, 30};
@@ -74,7 +81,9 @@ TEST_CASE("quorum invariants: a term has one leader") {
   CHECK(watch.observe(second).empty());
 }
 
-TEST_CASE("cluster invariants: ISR and ELR are replicas, the leader is in the ISR, and a fenced broker is not") {
+TEST_CASE(
+    "cluster invariants: ISR and ELR are replicas, the leader is in the ISR, and a fenced broker "
+    "is not") {
   CHECK(check_view(view).empty());
   PartitionView with_fenced = view;
   with_fenced.fenced = {3};
@@ -104,29 +113,40 @@ TEST_CASE("cluster invariants: leader epochs never go back, and a new leader has
   has_only(check_view_progress(view, after), anomaly::leader_epoch_went_back);
 }
 
-TEST_CASE("cluster invariants: what lies below the watermark is on every member of ISR and ELR, and durable") {
+TEST_CASE(
+    "cluster invariants: what lies below the watermark is on every member of ISR and ELR, and "
+    "durable") {
   const std::vector<RecordAt> two{{0, 10}, {1, 11}};
   const ReplicaSnapshot leader = replica(1, two, 1);
-  CHECK(check_replication(view, std::vector{leader, replica(2, {{0, 10}}, 0), replica(3, two, 0)}, {}).empty());
-  has_only(check_replication(view, std::vector{replica(1, two, 2), replica(2, {{0, 10}}, 0)}, {.synced = false}),
+  CHECK(
+      check_replication(view, std::vector{leader, replica(2, {{0, 10}}, 0), replica(3, two, 0)}, {})
+          .empty());
+  has_only(check_replication(view, std::vector{replica(1, two, 2), replica(2, {{0, 10}}, 0)},
+                             {.synced = false}),
            anomaly::committed_not_replicated);
-  has_only(check_replication(view, std::vector{replica(1, two, 2), replica(3, {{0, 10}}, 0)}, {.synced = false}),
+  has_only(check_replication(view, std::vector{replica(1, two, 2), replica(3, {{0, 10}}, 0)},
+                             {.synced = false}),
            anomaly::committed_not_replicated);
   ReplicaSnapshot lazy = replica(2, two, 0);
   lazy.durable.pop_back();
-  has_only(check_replication(view, std::vector{replica(1, two, 2), lazy}, {}), anomaly::committed_not_durable);
+  has_only(check_replication(view, std::vector{replica(1, two, 2), lazy}, {}),
+           anomaly::committed_not_durable);
   CHECK(check_replication(view, std::vector{replica(1, two, 2), lazy}, {.synced = false}).empty());
   PartitionView alone = view;
   alone.isr = {1};
   alone.elr = {};
-  CHECK(check_replication(alone, std::vector{replica(1, two, 2), replica(2, {{0, 10}}, 0)}, {}).empty());
+  CHECK(check_replication(alone, std::vector{replica(1, two, 2), replica(2, {{0, 10}}, 0)}, {})
+            .empty());
 }
 
-TEST_CASE("cluster invariants: replicas are identical below the smaller watermark, unless an unclean election was held") {
+TEST_CASE(
+    "cluster invariants: replicas are identical below the smaller watermark, unless an unclean "
+    "election was held") {
   PartitionView alone = view;
   alone.isr = {1};
   alone.elr = {};
-  const std::vector<ReplicaSnapshot> different{replica(1, {{0, 10}, {1, 11}}, 2), replica(2, {{0, 10}, {1, 12}}, 2)};
+  const std::vector<ReplicaSnapshot> different{replica(1, {{0, 10}, {1, 11}}, 2),
+                                               replica(2, {{0, 10}, {1, 12}}, 2)};
   has_only(check_replication(alone, different, {}), anomaly::replicas_differ);
   CHECK(check_replication(alone, different, {.unclean_election = true}).empty());
   std::vector<ReplicaSnapshot> above = different;
@@ -142,11 +162,14 @@ TEST_CASE("cluster invariants: what is acknowledged is committed, and is what wa
   CHECK(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}}).empty());
   has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
-  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 99}}), anomaly::acknowledged_not_committed);
+  has_only(check_acknowledged_committed(view, 1, replicas, std::vector<RecordAt>{{0, 99}}),
+           anomaly::acknowledged_not_committed);
   // The leader, which is not here, had a higher watermark.
-  CHECK(check_acknowledged_committed(view, 2, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}}).empty());
+  CHECK(check_acknowledged_committed(view, 2, replicas, std::vector<RecordAt>{{0, 10}, {1, 11}})
+            .empty());
   // That another replica has it is no excuse for the one that is furthest.
-  const std::vector<ReplicaSnapshot> lost{replica(1, {{0, 10}}, 2), replica(2, {{0, 10}, {1, 11}}, 1)};
+  const std::vector<ReplicaSnapshot> lost{replica(1, {{0, 10}}, 2),
+                                          replica(2, {{0, 10}, {1, 11}}, 1)};
   has_only(check_acknowledged_committed(view, 2, lost, std::vector<RecordAt>{{0, 10}, {1, 11}}),
            anomaly::acknowledged_not_committed);
 }
@@ -166,7 +189,8 @@ TEST_CASE("cluster invariants: one leader in a leader epoch, one incarnation wit
   has_only(watch.observe_broker(2, 1, 101), anomaly::broker_epoch_reused);
 }
 
-TEST_CASE("cluster invariants: metadata that are called carried out have ended roles and set settings") {
+TEST_CASE(
+    "cluster invariants: metadata that are called carried out have ended roles and set settings") {
   CarriedOut replica;
   replica.partition = "t-0";
   replica.decided = CarriedOut::Role{1, 7};

@@ -26,16 +26,19 @@ ReplicaMarks leader(std::int64_t safe_end, std::int64_t high_watermark) {
   return marks;
 }
 
-std::vector<Finding> observed(const std::vector<ReplicaMarks>& replicas, std::int64_t acknowledged_end = 0) {
+std::vector<Finding> observed(const std::vector<ReplicaMarks>& replicas,
+                              std::int64_t acknowledged_end = 0) {
   return CommitWatch().observe(view, replicas, acknowledged_end);
 }
 
 }  // namespace
 
-TEST_CASE("commit watch: a replica that could be elected has everything that was committed, safely") {
+TEST_CASE(
+    "commit watch: a replica that could be elected has everything that was committed, safely") {
   CHECK(observed({leader(10, 10), member(2, 10, 9)}).empty());
   has_only(observed({leader(10, 10), member(2, 9, 9)}), anomaly::member_lacks_committed);
-  has_only(observed({leader(10, 10), member(3, 9, 9)}), anomaly::member_lacks_committed);  // eligible
+  // eligible
+  has_only(observed({leader(10, 10), member(3, 9, 9)}), anomaly::member_lacks_committed);
   has_only(observed({leader(10, 8), member(2, 9, 8)}, 10), anomaly::member_lacks_committed);
 }
 
@@ -47,14 +50,18 @@ TEST_CASE("commit watch: what is committed stays so when no broker that knows it
   CHECK(watch.observe(view, std::vector{member(2, 9, 9)}, 0).empty());
 }
 
-TEST_CASE("commit watch: an incarnation that the controller does not know yet, and one that is in neither set, need not have any record") {
+TEST_CASE(
+    "commit watch: an incarnation that the controller does not know yet, and one that is in "
+    "neither set, need not have any record") {
   ReplicaMarks newcomer = member(2, 0, 0);
   newcomer.registered = false;
   CHECK(observed({leader(10, 10), newcomer}).empty());
   CHECK(observed({leader(10, 10), member(4, 0, 0)}).empty());
 }
 
-TEST_CASE("commit watch: a leader of the present epoch has all that is committed, one of an earlier epoch need not") {
+TEST_CASE(
+    "commit watch: a leader of the present epoch has all that is committed, one of an earlier "
+    "epoch need not") {
   PartitionView elsewhere = view;
   elsewhere.isr = {2};
   ReplicaMarks behind = leader(9, 9);
@@ -62,7 +69,8 @@ TEST_CASE("commit watch: a leader of the present epoch has all that is committed
   elsewhere.leader = 2;
   CHECK(CommitWatch().observe(elsewhere, std::vector{behind, member(2, 10, 10)}, 0).empty());
   elsewhere.leader = 1;
-  has_only(CommitWatch().observe(elsewhere, std::vector{behind, member(2, 10, 10)}, 0), anomaly::member_lacks_committed);
+  has_only(CommitWatch().observe(elsewhere, std::vector{behind, member(2, 10, 10)}, 0),
+           anomaly::member_lacks_committed);
 }
 
 TEST_CASE("commit watch: a leader's watermark is not beyond its own durable end") {
@@ -71,7 +79,8 @@ TEST_CASE("commit watch: a leader's watermark is not beyond its own durable end"
   hasty.registered = false;
   PartitionView earlier = view;
   earlier.leader_epoch = 2;
-  has_only(CommitWatch().observe(earlier, std::vector{hasty}, 0), anomaly::committed_beyond_durable);
+  has_only(CommitWatch().observe(earlier, std::vector{hasty}, 0),
+           anomaly::committed_beyond_durable);
 }
 
 TEST_CASE("commit watch: a leader has entered its epoch") {
@@ -97,14 +106,17 @@ TEST_CASE("commit watch: what is committed is of one leader epoch everywhere") {
   CHECK(observed({longer, other}, 8).empty());  // where they part, nothing is committed
 }
 
-TEST_CASE("commit watch: a replica that joins the ISR in an epoch has everything up to where that epoch starts") {
+TEST_CASE(
+    "commit watch: a replica that joins the ISR in an epoch has everything up to where that epoch "
+    "starts") {
   CommitWatch watch;
   PartitionView alone = view;
   alone.isr = {1};
   CHECK(watch.observe(alone, std::vector{leader(10, 5), member(2, 7, 5)}, 5).empty());
   PartitionView joined = alone;
   joined.isr = {1, 2};
-  has_only(watch.observe(joined, std::vector{leader(10, 5), member(2, 7, 5)}, 5), anomaly::joined_too_early);
+  has_only(watch.observe(joined, std::vector{leader(10, 5), member(2, 7, 5)}, 5),
+           anomaly::joined_too_early);
   CHECK(watch.observe(joined, std::vector{leader(10, 5), member(2, 8, 5)}, 5).empty());
   // A replica that was in sync when the epoch began is held to what was committed alone.
   CHECK(observed({leader(10, 5), member(2, 7, 5)}, 5).empty());

@@ -6,8 +6,11 @@
 using namespace faultline;
 using namespace faultline::checkers;
 
-TEST_CASE("compacted replicas: only superseded and aborted records, and tombstones, may be gone from one of them") {
-  const std::vector<KeyedRecord> all{{0, 'a', 1}, {1, 'b', 1}, {2, 'a', 2}, {3, 'b', 0, true}, {4, 'a', 3, false, true}};
+TEST_CASE(
+    "compacted replicas: only superseded and aborted records, and tombstones, may be gone from one "
+    "of them") {
+  const std::vector<KeyedRecord> all{
+      {0, 'a', 1}, {1, 'b', 1}, {2, 'a', 2}, {3, 'b', 0, true}, {4, 'a', 3, false, true}};
   std::vector<CompactedReplica> replicas{{0, 0, 6, all}, {1, 0, 6, {all[2]}}};
   CHECK(check_compacted(TopicPartition{"t", 0}, replicas, 6).empty());
   SECTION("a last value is lost") { replicas[1].records.clear(); }

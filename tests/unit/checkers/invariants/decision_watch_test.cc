@@ -10,8 +10,13 @@ using namespace faultline::checkers;
 
 namespace {
 
-const PartitionView led{
-    .partition = "t-0", .leader = 1, .leader_epoch = 3, .partition_epoch = 7, .replicas = {1, 2, 3}, .isr = {1, 2}, .elr = {3}};
+const PartitionView led{.partition = "t-0",
+                        .leader = 1,
+                        .leader_epoch = 3,
+                        .partition_epoch = 7,
+                        .replicas = {1, 2, 3},
+                        .isr = {1, 2},
+                        .elr = {3}};
 
 const DecisionWatch::Brokers all_there{{1, {.node = 1, .epoch = 11, .fenced = false}},
                                        {2, {.node = 2, .epoch = 12, .fenced = false}},
@@ -41,7 +46,8 @@ PartitionView leaderless() {
   return view;
 }
 
-std::vector<Finding> decided(const PartitionView& before, const PartitionView& after, bool unclean_allowed = false) {
+std::vector<Finding> decided(const PartitionView& before, const PartitionView& after,
+                             bool unclean_allowed = false) {
   return DecisionWatch().decided(before, after, all_there, unclean_allowed);
 }
 
@@ -52,7 +58,8 @@ TEST_CASE("decision watch: every change has a partition epoch of its own") {
   has_only(decided(led, led), anomaly::partition_epoch_reused);
 }
 
-TEST_CASE("decision watch: an elected replica had all records, or is said to be elected uncleanly") {
+TEST_CASE(
+    "decision watch: an elected replica had all records, or is said to be elected uncleanly") {
   CHECK(decided(leaderless(), elected(2, leaderless())).empty());
   PartitionView longest = elected(1, leaderless());
   has_only(decided(leaderless(), longest), anomaly::elected_unheard);
@@ -60,12 +67,15 @@ TEST_CASE("decision watch: an elected replica had all records, or is said to be 
   CHECK(decided(leaderless(), longest).empty());
 }
 
-TEST_CASE("decision watch: the longest log is chosen once all its possible holders are back, unless elections may be unclean") {
+TEST_CASE(
+    "decision watch: the longest log is chosen once all its possible holders are back, unless "
+    "elections may be unclean") {
   PartitionView longest = elected(1, leaderless());
   longest.recovering = true;
   DecisionWatch::Brokers brokers = all_there;
   brokers.at(3).fenced = true;
-  has_only(DecisionWatch().decided(leaderless(), longest, brokers, false), anomaly::elected_unheard);
+  has_only(DecisionWatch().decided(leaderless(), longest, brokers, false),
+           anomaly::elected_unheard);
   CHECK(DecisionWatch().decided(leaderless(), longest, brokers, true).empty());
 }
 
@@ -108,12 +118,15 @@ TEST_CASE("decision watch: a new incarnation leads nothing, and on another disk 
   PartitionView partition = led;
   CHECK(DecisionWatch().registered(&before, after, std::vector{partition}).empty());
   partition.leader = 2;
-  has_only(DecisionWatch().registered(&before, after, std::vector{partition}), anomaly::incarnation_kept);
+  has_only(DecisionWatch().registered(&before, after, std::vector{partition}),
+           anomaly::incarnation_kept);
   const BrokerView elsewhere{.node = 3, .epoch = 20, .disk = 6};
-  has_only(DecisionWatch().registered(&before, elsewhere, std::vector{led}), anomaly::incarnation_kept);
+  has_only(DecisionWatch().registered(&before, elsewhere, std::vector{led}),
+           anomaly::incarnation_kept);
 }
 
-TEST_CASE("decision watch: whose log was damaged has nothing that counts until it has caught up again") {
+TEST_CASE(
+    "decision watch: whose log was damaged has nothing that counts until it has caught up again") {
   has_only(DecisionWatch::reported_damage(2, 20, led), anomaly::damage_kept_standing);
   has_only(DecisionWatch::reported_damage(3, 20, led), anomaly::damage_kept_standing);
   PartitionView without = led;
@@ -130,23 +143,28 @@ TEST_CASE("decision watch: what a leader believes of a partition epoch is what w
   PartitionView belief = after;
   belief.isr = {1, 2};
   has_only(watch.believed(1, belief), anomaly::leader_misinformed);
-  belief.partition_epoch = after.partition_epoch + 1;  // it may have been decided, and not been seen yet
+  // it may have been decided, and not been seen yet
+  belief.partition_epoch = after.partition_epoch + 1;
   CHECK(watch.believed(1, belief).empty());
 }
 
 TEST_CASE("decision watch: broker epochs grow, and producer ids are given away once") {
   DecisionWatch watch;
   CHECK(watch.registered(nullptr, {.node = 2, .epoch = 20}, {}).empty());
-  has_only(watch.registered(nullptr, {.node = 3, .epoch = 20}, {}), anomaly::broker_epoch_went_back);
+  has_only(watch.registered(nullptr, {.node = 3, .epoch = 20}, {}),
+           anomaly::broker_epoch_went_back);
   CHECK(watch.gave_producer_ids(1000).empty());
   CHECK(watch.gave_producer_ids(2000).empty());
   has_only(watch.gave_producer_ids(2000), anomaly::producer_ids_reused);
 }
 
-TEST_CASE("decision watch: a new member of the ISR is the incarnation that the leader has proposed") {
+TEST_CASE(
+    "decision watch: a new member of the ISR is the incarnation that the leader has proposed") {
   PartitionView grown = next_of(led);
   grown.isr = {1, 2, 3};
-  CHECK(DecisionWatch::admitted(led, grown, all_there, [](std::int64_t epoch) { return epoch == 13; }).empty());
+  CHECK(DecisionWatch::admitted(led, grown, all_there, [](std::int64_t epoch) {
+          return epoch == 13;
+        }).empty());
   const auto earlier = [](std::int64_t epoch) { return epoch == 5; };
   has_only(DecisionWatch::admitted(led, grown, all_there, earlier), anomaly::admitted_unheard);
   CHECK(DecisionWatch::admitted(led, elected(3, led), all_there, earlier).empty());

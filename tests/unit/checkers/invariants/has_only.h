@@ -18,7 +18,11 @@ inline void has_only(const std::vector<Finding>& findings, std::string_view name
 }
 
 /// A partition with node 1 as its leader, node 2 in its ISR, and node 3 in its ELR.
-inline const PartitionView view{
-    .partition = "t-0", .leader = 1, .leader_epoch = 3, .replicas = {1, 2, 3}, .isr = {1, 2}, .elr = {3}};
+inline const PartitionView view{.partition = "t-0",
+                                .leader = 1,
+                                .leader_epoch = 3,
+                                .replicas = {1, 2, 3},
+                                .isr = {1, 2},
+                                .elr = {3}};
 
 }  // namespace faultline::checkers

@@ -8,7 +8,8 @@
 using namespace faultline;
 using namespace faultline::checkers;
 
-TEST_CASE("history: what a transaction sent and polled are neighbours, whatever was recorded meanwhile") {
+TEST_CASE(
+    "history: what a transaction sent and polled are neighbours, whatever was recorded meanwhile") {
   HistoryRecorder recorder;
   const PartitionIndex t0 = recorder.partition("t-0");
   const std::vector<LogRecord> sent{{t0, no_offset, 7}, {t0, no_offset, 8}};
@@ -30,15 +31,19 @@ TEST_CASE("history: what a transaction sent and polled are neighbours, whatever 
   CHECK(history.attributes_of(operation.first_record + 2).key == RecordAttributes::no_key);
   CHECK(history.details_of(operation).decided_at == 2);
   CHECK(describe(history, 0) ==
-        "op 0, process 1: txn send t-0@10=7 send t-0@11=8 poll t-0@3=5, group g generation 4: ok, 0.001000 s to 0.003000 s");
+        "op 0, process 1: txn send t-0@10=7 send t-0@11=8 poll t-0@3=5, group g generation 4: ok, "
+        "0.001000 s to 0.003000 s");
 }
 
-TEST_CASE("history: a rebalance lists at its end what it brought, a commit at its beginning what it asks for") {
+TEST_CASE(
+    "history: a rebalance lists at its end what it brought, a commit at its beginning what it asks "
+    "for") {
   HistoryRecorder recorder;
   const PartitionIndex t0 = recorder.partition("t-0");
   const std::vector<LogRecord> position{{t0, 5}};
   const OperationId rebalance = recorder.invoke_listing(OperationKind::rebalance, 1, Time(1ms));
-  const OperationId commit = recorder.invoke_positioning(OperationKind::commit, 1, Time(2ms), position);
+  const OperationId commit =
+      recorder.invoke_positioning(OperationKind::commit, 1, Time(2ms), position);
   recorder.complete_listing(rebalance, Time(3ms), Outcome::ok, position);
   recorder.complete(commit, Time(4ms), Outcome::fail, "ILLEGAL_GENERATION");
   const LogHistory history = std::move(recorder).take();

@@ -15,7 +15,8 @@ namespace {
 // Wing and Gong's search without any cleverness: the state is the log itself.
 class BruteForce {
  public:
-  explicit BruteForce(const LogHistory& history) : history_(history), done_(history.operations.size(), false) {}
+  explicit BruteForce(const LogHistory& history)
+      : history_(history), done_(history.operations.size(), false) {}
 
   bool linearizable() {
     if (all_placed()) return true;
@@ -47,7 +48,8 @@ class BruteForce {
     if (operation.kind == OperationKind::poll && operation.outcome != Outcome::ok) return false;
     for (std::size_t i = 0; i < done_.size(); ++i) {
       const LogOperation& other = history_.operations[i];
-      if (!done_[i] && bounded(other) && other.completion_index < operation.invoke_index) return false;
+      if (!done_[i] && bounded(other) && other.completion_index < operation.invoke_index)
+        return false;
     }
     return true;
   }
@@ -57,14 +59,17 @@ class BruteForce {
     const auto records = history_.records_of(operation);
     if (operation.kind == OperationKind::send) {
       for (std::size_t i = 0; i < records.size(); ++i) {
-        if (records[i].offset != no_offset && records[i].offset != length + static_cast<std::int64_t>(i)) return false;
+        if (records[i].offset != no_offset &&
+            records[i].offset != length + static_cast<std::int64_t>(i))
+          return false;
       }
       for (const LogRecord& record : records) log_.push_back(record.value);
       return true;
     }
     if (operation.end_offset != no_offset && operation.end_offset != length) return false;
     return std::all_of(records.begin(), records.end(), [&](const LogRecord& record) {
-      return record.offset < length && log_[static_cast<std::size_t>(record.offset)] == record.value;
+      return record.offset < length &&
+             log_[static_cast<std::size_t>(record.offset)] == record.value;
     });
   }
 
@@ -93,8 +98,8 @@ Plan sample_plan(RandomStream& random) {
   plan.send = random.chance({3, 5});
   plan.invoke = random.below(moments);
   plan.completion = plan.invoke + random.below(moments / 2);
-  plan.effect = static_cast<std::uint64_t>(
-      random.between(static_cast<std::int64_t>(plan.invoke), static_cast<std::int64_t>(plan.completion)));
+  plan.effect = static_cast<std::uint64_t>(random.between(
+      static_cast<std::int64_t>(plan.invoke), static_cast<std::int64_t>(plan.completion)));
   const bool definite = random.chance({2, 3});
   if (plan.send && !definite) {
     plan.outcome = random.chance({1, 4}) ? Outcome::fail : Outcome::indefinite;
@@ -102,7 +107,8 @@ Plan sample_plan(RandomStream& random) {
     if (random.chance({1, 2})) plan.effect = plan.invoke + random.below(2 * moments);
   }
   plan.exact = random.chance({1, 2});
-  if (random.chance({1, 6})) plan.effect = random.below(moments);  // a broken system: effect outside the operation
+  // a broken system: effect outside the operation
+  if (random.chance({1, 6})) plan.effect = random.below(moments);
   if (random.chance({1, 40})) plan.takes_effect = !plan.takes_effect;
   return plan;
 }
@@ -111,7 +117,8 @@ Plan sample_plan(RandomStream& random) {
 void execute(std::vector<Plan>& plans, RandomStream& random) {
   std::vector<Plan*> order;
   for (Plan& plan : plans) order.push_back(&plan);
-  std::sort(order.begin(), order.end(), [](const Plan* a, const Plan* b) { return a->effect < b->effect; });
+  std::sort(order.begin(), order.end(),
+            [](const Plan* a, const Plan* b) { return a->effect < b->effect; });
   std::vector<std::int64_t> log;
   for (Plan* plan : order) {
     const auto length = static_cast<std::int64_t>(log.size());
@@ -125,7 +132,8 @@ void execute(std::vector<Plan>& plans, RandomStream& random) {
     }
     const std::int64_t reached = plan->exact ? length : random.between(std::int64_t{0}, length);
     const std::int64_t from = random.between(std::int64_t{0}, reached);
-    for (std::int64_t o = from; o < reached; ++o) plan->records.push_back({o, log[static_cast<std::size_t>(o)]});
+    for (std::int64_t o = from; o < reached; ++o)
+      plan->records.push_back({o, log[static_cast<std::size_t>(o)]});
     if (plan->exact) plan->end = reached;
   }
 }
@@ -134,7 +142,9 @@ void spoil(std::vector<Plan>& plans, RandomStream& random) {
   Plan& plan = plans[random.below(plans.size())];
   const std::int64_t shift = random.chance({1, 2}) ? 1 : -1;
   if (!plan.send && plan.exact) plan.end = std::max<std::int64_t>(0, plan.end + shift);
-  if (plan.exact) std::erase_if(plan.records, [&](const At& record) { return !plan.send && record.offset >= plan.end; });
+  if (plan.exact)
+    std::erase_if(plan.records,
+                  [&](const At& record) { return !plan.send && record.offset >= plan.end; });
   if (plan.send && plan.outcome == Outcome::ok)
     plan.records[0].offset = std::max<std::int64_t>(0, plan.records[0].offset + shift);
 }
@@ -180,7 +190,9 @@ constexpr auto invalid = Verdict::Outcome::invalid;
 
 }  // namespace
 
-TEST_CASE("linearizability: the sweep agrees with a search over all orders on 200,000 small random histories") {
+TEST_CASE(
+    "linearizability: the sweep agrees with a search over all orders on 200,000 small random "
+    "histories") {
   constexpr std::uint64_t histories = 200000;
   std::uint64_t valid_count = 0;
   for (std::uint64_t seed = 0; seed < histories; ++seed) {
@@ -194,9 +206,11 @@ TEST_CASE("linearizability: the sweep agrees with a search over all orders on 20
     const bool expected = BruteForce(history).linearizable();
     const Verdict verdict = check_linearizable(history);
     valid_count += expected ? 1 : 0;
-    if ((verdict.outcome == valid) == expected && verdict.outcome != Verdict::Outcome::unknown) continue;
+    if ((verdict.outcome == valid) == expected && verdict.outcome != Verdict::Outcome::unknown)
+      continue;
     INFO("seed " << seed << ", a search says " << expected);
-    for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
+    for (std::uint32_t i = 0; i < history.operations.size(); ++i)
+      UNSCOPED_INFO(describe(history, i));
     for (const Finding& finding : verdict.findings) UNSCOPED_INFO(to_text(finding.sentence));
     REQUIRE(false);
   }
@@ -204,7 +218,9 @@ TEST_CASE("linearizability: the sweep agrees with a search over all orders on 20
   CHECK(valid_count < histories * 4 / 5);
 }
 
-TEST_CASE("linearizability: batches that appear at once agree with the search on 200,000 small random histories") {
+TEST_CASE(
+    "linearizability: batches that appear at once agree with the search on 200,000 small random "
+    "histories") {
   LinearizabilityRules rules;
   rules.atomic_batches = true;
   constexpr std::uint64_t histories = 200000;
@@ -226,7 +242,8 @@ TEST_CASE("linearizability: batches that appear at once agree with the search on
     const bool expected = BruteForce(history).linearizable();
     if ((verdict.outcome == valid) == expected) continue;
     INFO("seed " << seed << ", a search says " << expected);
-    for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
+    for (std::uint32_t i = 0; i < history.operations.size(); ++i)
+      UNSCOPED_INFO(describe(history, i));
     for (const Finding& finding : verdict.findings) UNSCOPED_INFO(to_text(finding.sentence));
     REQUIRE(false);
   }
@@ -260,13 +277,15 @@ TEST_CASE("linearizability: a partial poll is a lower bound, it does not hold la
   CHECK(verdict.outcome == invalid);
   REQUIRE(verdict.findings.size() == 1);
   CHECK(verdict.findings[0].witness == std::vector<std::uint32_t>{2, 1});
-  CHECK(
-      to_text(verdict.findings[0].sentence) ==
-      "op 1, an append at offset 1 of t-0, ended at event 3, yet op 2, a read that found the end at 1, which comes before it in "
-      "the log, began only at event 4; the 3 steps before it can be placed");
+  CHECK(to_text(verdict.findings[0].sentence) ==
+        "op 1, an append at offset 1 of t-0, ended at event 3, yet op 2, a read that found the end "
+        "at 1, which comes before it in the log, began only at event 4; the 3 steps before it can "
+        "be placed");
 }
 
-TEST_CASE("linearizability: an indefinite append may never happen, or fill a hole, but only if it began in time") {
+TEST_CASE(
+    "linearizability: an indefinite append may never happen, or fill a hole, but only if it began "
+    "in time") {
   Script never;
   never.send(1, {no_offset, 10}, Outcome::indefinite);
   never.final_poll(2, {}, 0);
@@ -286,7 +305,8 @@ TEST_CASE("linearizability: an indefinite append may never happen, or fill a hol
   CHECK(outcome_of(began_too_late, holes_say_nothing) == valid);
 }
 
-TEST_CASE("linearizability: a second copy of a value is a violation unless retries may append twice") {
+TEST_CASE(
+    "linearizability: a second copy of a value is a violation unless retries may append twice") {
   Script script;
   script.send(1, {0, 10});
   script.send(1, {1, 11});

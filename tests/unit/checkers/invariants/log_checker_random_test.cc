@@ -22,7 +22,9 @@ std::map<std::string, std::uint64_t> counts_of(const Verdict& verdict) {
 
 }  // namespace
 
-TEST_CASE("log checker: agrees with the definitions on 200,000 random histories, and every anomaly occurs in them") {
+TEST_CASE(
+    "log checker: agrees with the definitions on 200,000 random histories, and every anomaly "
+    "occurs in them") {
   std::map<std::string, std::uint64_t> histories_with;
   for (std::uint64_t seed = 0; seed < 200000; ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
@@ -31,25 +33,32 @@ TEST_CASE("log checker: agrees with the definitions on 200,000 random histories,
     rules.rewinds_on_abort = random.chance({1, 3});
     rules.indefinite_in_order = random.chance({3, 4});
     if (random.chance({1, 3}))
-      rules.retention.push_back({.partition = PartitionIndex(0), .log_start = random.between(std::int64_t{0}, std::int64_t{4})});
+      rules.retention.push_back({.partition = PartitionIndex(0),
+                                 .log_start = random.between(std::int64_t{0}, std::int64_t{4})});
     const Verdict verdict = check_log(history, rules);
     const auto expected = NaiveLogChecker(history, rules).counts();
     const auto found = counts_of(verdict);
     for (const auto& [name, count] : expected) ++histories_with[name];
     if (found == expected && verdict.outcome != Verdict::Outcome::unknown) continue;
-    INFO("seed " << seed << "\n" << formats::write_history(history) << "expected: " << Catch::Detail::stringify(expected));
+    INFO("seed " << seed << "\n"
+                 << formats::write_history(history)
+                 << "expected: " << Catch::Detail::stringify(expected));
     REQUIRE(found == expected);
   }
   for (const std::string_view name :
-       {anomaly::inconsistent_offsets, anomaly::duplicate, anomaly::aborted_read, anomaly::garbage_read, anomaly::lost_write,
-        anomaly::unseen, anomaly::poll_skip, anomaly::nonmonotonic_poll, anomaly::int_poll_skip, anomaly::int_nonmonotonic_poll,
-        anomaly::nonmonotonic_send, anomaly::int_nonmonotonic_send, anomaly::int_send_skip, anomaly::precommitted_read}) {
+       {anomaly::inconsistent_offsets, anomaly::duplicate, anomaly::aborted_read,
+        anomaly::garbage_read, anomaly::lost_write, anomaly::unseen, anomaly::poll_skip,
+        anomaly::nonmonotonic_poll, anomaly::int_poll_skip, anomaly::int_nonmonotonic_poll,
+        anomaly::nonmonotonic_send, anomaly::int_nonmonotonic_send, anomaly::int_send_skip,
+        anomaly::precommitted_read}) {
     INFO(name);
     CHECK(histories_with[std::string(name)] > 100);
   }
 }
 
-TEST_CASE("log checker: histories of a correct log are valid, and their round trip through the file changes nothing") {
+TEST_CASE(
+    "log checker: histories of a correct log are valid, and their round trip through the file "
+    "changes nothing") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("sound");
@@ -81,7 +90,9 @@ TEST_CASE("log checker: one planted anomaly in a sound history is found under it
   }
 }
 
-TEST_CASE("log checker: other names for the values, an unrelated partition, and a failed send less change no count") {
+TEST_CASE(
+    "log checker: other names for the values, an unrelated partition, and a failed send less "
+    "change no count") {
   for (std::uint64_t seed = 0; seed < 5000; ++seed) {
     INFO("seed " << seed);
     RandomStream random = RandomSource(seed).stream("metamorphic");
@@ -95,7 +106,8 @@ TEST_CASE("log checker: other names for the values, an unrelated partition, and 
     LogHistory wider = history;
     wider.partitions.push_back("unrelated-0");
     const auto first_record = static_cast<std::uint32_t>(wider.records.size());
-    wider.records.push_back({PartitionIndex(static_cast<std::uint32_t>(wider.partitions.size() - 1)), 0, 1});
+    wider.records.push_back(
+        {PartitionIndex(static_cast<std::uint32_t>(wider.partitions.size() - 1)), 0, 1});
     LogOperation send;
     send.outcome = Outcome::ok;
     send.process = 99;

@@ -12,13 +12,16 @@ namespace {
 
 constexpr Outcome info = Outcome::indefinite;
 
-Verdict check(Script& script, const LogPromises& rules = {}) { return check_log(script.history(), rules); }
+Verdict check(Script& script, const LogPromises& rules = {}) {
+  return check_log(script.history(), rules);
+}
 
 // The only anomaly of `verdict`, or a text that says what else was found.
 std::string only(const Verdict& verdict) {
   if (verdict.counts.empty()) return "nothing";
-  return verdict.counts.size() == 1 ? verdict.counts[0].anomaly
-                                    : "several: " + verdict.counts[0].anomaly + ", " + verdict.counts[1].anomaly;
+  return verdict.counts.size() == 1
+             ? verdict.counts[0].anomaly
+             : "several: " + verdict.counts[0].anomaly + ", " + verdict.counts[1].anomaly;
 }
 
 void is_valid(Script& script, const LogPromises& rules = {}) {
@@ -27,7 +30,8 @@ void is_valid(Script& script, const LogPromises& rules = {}) {
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
 
-void has_only(Script& script, std::string_view name, std::vector<std::uint32_t> witness, const LogPromises& rules = {}) {
+void has_only(Script& script, std::string_view name, std::vector<std::uint32_t> witness,
+              const LogPromises& rules = {}) {
   const Verdict verdict = check(script, rules);
   CHECK(only(verdict) == name);
   CHECK(verdict.outcome == Verdict::Outcome::invalid);
@@ -57,10 +61,9 @@ TEST_CASE("log checker: lost-write: a read went past an acknowledged value that 
   lost.send(2, {1, 11});
   lost.poll(3, {{1, 11}});
   has_only(lost, anomaly::lost_write, {0, 2});
-  CHECK(
-      to_text(check(lost).findings[0].sentence) ==
-      "value 10 of t-0, acknowledged at offset 0 by op 0 at 0.002000 s, was never returned by any read, although op 2 read on to "
-      "offset 1 of that partition");
+  CHECK(to_text(check(lost).findings[0].sentence) ==
+        "value 10 of t-0, acknowledged at offset 0 by op 0 at 0.002000 s, was never returned by "
+        "any read, although op 2 read on to offset 1 of that partition");
 
   Script read_stops_before;
   read_stops_before.send(1, {1, 10});
@@ -134,7 +137,9 @@ TEST_CASE("log checker: unseen: the final read reached the end without an acknow
   is_valid(no_final_read);
 }
 
-TEST_CASE("log checker: without a final read the verdict is unknown where the rules ask for one, but a failure stays a failure") {
+TEST_CASE(
+    "log checker: without a final read the verdict is unknown where the rules ask for one, but a "
+    "failure stays a failure") {
   LogPromises rules;
   rules.require_final_reads = true;
   Script script;
@@ -143,7 +148,8 @@ TEST_CASE("log checker: without a final read the verdict is unknown where the ru
   const Verdict unknown = check(script, rules);
   CHECK(unknown.outcome == Verdict::Outcome::unknown);
   CHECK(unknown.reason ==
-        "no final read reached a stated end of t-0, so it is unknown whether acknowledged records are left");
+        "no final read reached a stated end of t-0, so it is unknown whether acknowledged records "
+        "are left");
   script.poll(2, {{0, 10}});
   CHECK(check(script, rules).outcome == Verdict::Outcome::invalid);
 }
@@ -172,7 +178,8 @@ TEST_CASE("log checker: inconsistent-offsets: one offset, two values") {
   is_valid(indefinite_and_unread);
 }
 
-TEST_CASE("log checker: duplicate: one value, two offsets; a failure only for idempotent producers") {
+TEST_CASE(
+    "log checker: duplicate: one value, two offsets; a failure only for idempotent producers") {
   Script twice;
   twice.send(1, {1, 10});
   twice.poll(2, {{0, 10}, {1, 10}});
@@ -220,7 +227,8 @@ TEST_CASE("log checker: G1a: a value was read although its send had failed for c
   is_valid(poll_did_not_succeed);
 }
 
-TEST_CASE("log checker: garbage-read: a value that no producer sent, or that was sent only afterwards") {
+TEST_CASE(
+    "log checker: garbage-read: a value that no producer sent, or that was sent only afterwards") {
   Script invented;
   invented.send(1, {0, 10});
   invented.poll(2, {{0, 10}, {1, 99}});
@@ -272,7 +280,8 @@ TEST_CASE("log checker: poll-skip: two consecutive polls of one process leave a 
   is_valid(other_process);
 }
 
-TEST_CASE("log checker: poll-skip: a seek in another partition does not excuse a skip, retention does") {
+TEST_CASE(
+    "log checker: poll-skip: a seek in another partition does not excuse a skip, retention does") {
   Script script;
   const PartitionIndex partition = script.partition(0);
   script.send_all(1, {{0, 10}, {1, 11}, {2, 12}});
@@ -303,7 +312,8 @@ TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had,
   again.poll(2, {{1, 11}});
   has_only(again, anomaly::nonmonotonic_poll, {1, 2});
   CHECK(to_text(check(again).findings[0].sentence) ==
-        "process 2 polled value 11 at offset 1 of t-0 in op 1 and then value 11 at offset 1 in op 2, which goes back");
+        "process 2 polled value 11 at offset 1 of t-0 in op 1 and then value 11 at offset 1 in op "
+        "2, which goes back");
 
   Script after_seek;
   after_seek.send_all(1, {{0, 10}, {1, 11}});
@@ -313,7 +323,9 @@ TEST_CASE("log checker: nonmonotonic-poll: a process is given again what it had,
   is_valid(after_seek);
 }
 
-TEST_CASE("log checker: int-poll-skip and int-nonmonotonic-poll: the same inside one poll, but not across a rebalance") {
+TEST_CASE(
+    "log checker: int-poll-skip and int-nonmonotonic-poll: the same inside one poll, but not "
+    "across a rebalance") {
   Script skip;
   skip.send_all(1, {{0, 10}, {1, 11}, {2, 12}});
   skip.poll(3, {{0, 10}, {1, 11}, {2, 12}});
@@ -334,12 +346,15 @@ TEST_CASE("log checker: int-poll-skip and int-nonmonotonic-poll: the same inside
   two_partitions.send(1, {5, 15}, Outcome::ok, 1);
   two_partitions.send(1, {1, 11});
   const OperationId both = two_partitions.begin_poll(2);
-  const std::vector<LogRecord> records{{PartitionIndex(0), 0, 10}, {PartitionIndex(1), 5, 15}, {PartitionIndex(0), 1, 11}};
+  const std::vector<LogRecord> records{
+      {PartitionIndex(0), 0, 10}, {PartitionIndex(1), 5, 15}, {PartitionIndex(0), 1, 11}};
   two_partitions.recorder().complete_poll(both, two_partitions.tick(), Outcome::ok, records);
   is_valid(two_partitions);
 }
 
-TEST_CASE("log checker: a rebalance in a poll makes earlier positions meaningless, the poll's own last record counts") {
+TEST_CASE(
+    "log checker: a rebalance in a poll makes earlier positions meaningless, the poll's own last "
+    "record counts") {
   Script script;
   script.send_all(1, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
   script.poll(3, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
@@ -384,14 +399,16 @@ TEST_CASE("log checker: int-nonmonotonic-send fails, int-send-skip is only told"
   CHECK(verdict.outcome == Verdict::Outcome::valid);
 }
 
-TEST_CASE("log checker: a history that sends a value twice to a partition is unknown, not checked") {
+TEST_CASE(
+    "log checker: a history that sends a value twice to a partition is unknown, not checked") {
   Script script;
   const OperationId first = script.send(1, {0, 10});
   CHECK(first.value() == 0);
   script.send(2, {1, 10});
   const Verdict verdict = check(script);
   CHECK(verdict.outcome == Verdict::Outcome::unknown);
-  CHECK(verdict.reason == "value 10 of t-0 was sent by op 0 and by op 1; values must be unique in a partition");
+  CHECK(verdict.reason ==
+        "value 10 of t-0 was sent by op 0 and by op 1; values must be unique in a partition");
 }
 
 TEST_CASE("log checker: of many findings of one kind a few are spelled out and all are counted") {
@@ -406,7 +423,9 @@ TEST_CASE("log checker: of many findings of one kind a few are spelled out and a
   CHECK(verdict.findings.size() == 3);
 }
 
-TEST_CASE("log checker: precommitted-read: a transaction polls what it sent itself, not what another sent") {
+TEST_CASE(
+    "log checker: precommitted-read: a transaction polls what it sent itself, not what another "
+    "sent") {
   Script script;
   const PartitionIndex partition = script.partition(0);
   const std::vector<LogRecord> sent{{partition, no_offset, 11}};
@@ -426,7 +445,8 @@ TEST_CASE("log checker: precommitted-read: a transaction polls what it sent itse
 }
 
 TEST_CASE(
-    "log checker: a loss is excused after more faults at once than are claimed to be survived, and in compacted partitions") {
+    "log checker: a loss is excused after more faults at once than are claimed to be survived, and "
+    "in compacted partitions") {
   const auto lossy = [](Time second_crash) {
     Script script;
     script.send(1, {0, 10});

@@ -52,8 +52,10 @@ TEST_CASE("log invariants: one state: bounds in order, batches contiguous, epoch
   CHECK(snapshot_with([](S& s) { s.durable_end = 9; }) == anomaly::bounds_out_of_order);
   CHECK(snapshot_with([](S& s) { s.durable_end = 0; }) == "nothing");
   CHECK(snapshot_with([](S& s) { (*s.batches)[1].last_offset = 2; }) == "several");
-  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin() + 1); }) == anomaly::offsets_not_contiguous);
-  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin()); }) == anomaly::offsets_not_contiguous);
+  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin() + 1); }) ==
+        anomaly::offsets_not_contiguous);
+  CHECK(snapshot_with([](S& s) { s.batches->erase(s.batches->begin()); }) ==
+        anomaly::offsets_not_contiguous);
   CHECK(snapshot_with([](S& s) { s.batches->clear(); }) == anomaly::offsets_not_contiguous);
   CHECK(snapshot_with([](S& s) { s.log_end = 9; }) == anomaly::offsets_not_contiguous);
   CHECK(snapshot_with([](S& s) { (*s.batches)[2].leader_epoch = 0; }) == anomaly::epoch_went_back);
@@ -68,7 +70,9 @@ TEST_CASE("log invariants: one state: bounds in order, batches contiguous, epoch
         }) == anomaly::offsets_not_contiguous);
 }
 
-TEST_CASE("log invariants: two states: the watermark may go back only over a restart, what is below it never changes") {
+TEST_CASE(
+    "log invariants: two states: the watermark may go back only over a restart, what is below it "
+    "never changes") {
   using S = PartitionSnapshot;
   CHECK(progress_with([](S&) {}) == "nothing");
   CHECK(progress_with([](S& s) { s.high_watermark = 4; }) == anomaly::watermark_went_back);
@@ -82,7 +86,8 @@ TEST_CASE("log invariants: two states: the watermark may go back only over a res
   CHECK(progress_with([](S& s) { s.batches->erase(s.batches->begin()); }) == "nothing");
 }
 
-TEST_CASE("log invariants: an empty log may begin anew below its start only if it has no leader epoch") {
+TEST_CASE(
+    "log invariants: an empty log may begin anew below its start only if it has no leader epoch") {
   PartitionSnapshot empty;
   empty.log_start = empty.high_watermark = empty.durable_end = empty.log_end = 12;
   CHECK(check_progress(empty, PartitionSnapshot()).size() == 2);
@@ -90,15 +95,21 @@ TEST_CASE("log invariants: an empty log may begin anew below its start only if i
   CHECK(check_progress(empty, PartitionSnapshot()).empty());
 }
 
-TEST_CASE("log invariants: acknowledged records are in the durable image unless retention took them") {
+TEST_CASE(
+    "log invariants: acknowledged records are in the durable image unless retention took them") {
   const Records acknowledged{{1, 21}, {3, 23}, {4, 24}, {7, 27}};
-  CHECK(only(check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 24}, {5, 25}, {7, 27}})) == "nothing");
+  CHECK(only(check_acknowledged(sound(), acknowledged,
+                                Records{{3, 23}, {4, 24}, {5, 25}, {7, 27}})) == "nothing");
   const auto missing = check_acknowledged(sound(), acknowledged, Records{{3, 23}, {7, 27}});
   CHECK(only(missing) == anomaly::acknowledged_not_durable);
-  CHECK(to_text(missing[0].sentence) == "t-0 on node 1: value 24 was acknowledged at offset 4, and is not on the disk");
-  const auto changed = check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 99}, {7, 27}});
-  CHECK(to_text(changed[0].sentence) == "t-0 on node 1: value 24 was acknowledged at offset 4, where the disk has value 99");
+  CHECK(to_text(missing[0].sentence) ==
+        "t-0 on node 1: value 24 was acknowledged at offset 4, and is not on the disk");
+  const auto changed =
+      check_acknowledged(sound(), acknowledged, Records{{3, 23}, {4, 99}, {7, 27}});
+  CHECK(to_text(changed[0].sentence) ==
+        "t-0 on node 1: value 24 was acknowledged at offset 4, where the disk has value 99");
   const auto limited = check_acknowledged(sound(), acknowledged, {}, 2);
   REQUIRE(limited.size() == 2);
-  CHECK(to_text(limited[1].sentence) == "t-0 on node 1: 2 more acknowledged records are not on the disk");
+  CHECK(to_text(limited[1].sentence) ==
+        "t-0 on node 1: 2 more acknowledged records are not on the disk");
 }

@@ -8,7 +8,8 @@
 namespace faultline::checkers {
 namespace {
 
-void send_with(Acks acks, Script& script, const std::vector<At>& records, Outcome outcome = Outcome::ok) {
+void send_with(Acks acks, Script& script, const std::vector<At>& records,
+               Outcome outcome = Outcome::ok) {
   const OperationId id = script.begin_send(1, records);
   script.recorder().set_acks(id, acks);
   script.end_send(id, records, outcome);
@@ -54,10 +55,12 @@ TEST_CASE("loss: records of acks=0 count as sent, beside those that were acknowl
   CHECK(verdict.vacuity.acknowledged == 3);
   CHECK(verdict.vacuity.sent_acks_0 == 2);
   CHECK(impact_text(verdict.impact) ==
-        "2 of 3 acknowledged records are gone (1 with acks=1), and 1 of 2 records sent with acks=0 is gone");
+        "2 of 3 acknowledged records are gone (1 with acks=1), and 1 of 2 records sent with acks=0 "
+        "is gone");
 }
 
-TEST_CASE("loss: the impact counts each record once, whichever rule finds it, and also without rules") {
+TEST_CASE(
+    "loss: the impact counts each record once, whichever rule finds it, and also without rules") {
   Script script;
   for (std::int64_t i = 0; i < 4; ++i) script.send(1, {i, 10 + i});
   script.poll(2, {{0, 10}});
@@ -69,7 +72,9 @@ TEST_CASE("loss: the impact counts each record once, whichever rule finds it, an
   CHECK(check_run_log(script.history(), {}, {}).impact == verdict.impact);
 }
 
-TEST_CASE("loss: what may have been deleted is not gone, unless the history shows that it was lost before") {
+TEST_CASE(
+    "loss: what may have been deleted is not gone, unless the history shows that it was lost "
+    "before") {
   Script script;
   send_with(Acks::none, script, {{no_offset, 10}});
   send_with(Acks::leader, script, {{1, 11}});
@@ -80,7 +85,9 @@ TEST_CASE("loss: what may have been deleted is not gone, unless the history show
     CHECK_FALSE(check_run_log(script.history(), deleting_below(3)).impact.any());
     CHECK(check_run_log(script.history()).impact.acks_1.gone == 2);
   }
-  SECTION("another record took an offset, and one was sent when the log had grown beyond the deletion") {
+  SECTION(
+      "another record took an offset, and one was sent when the log had grown beyond the "
+      "deletion") {
     script.send(4, {2, 40});
     send_with(Acks::none, script, {{no_offset, 13}});
     script.final_poll(3, {{3, 20}}, 4);
@@ -96,14 +103,16 @@ TEST_CASE("loss: compaction loses a record only by removing the last one of a ke
   const RecordAttributes keyed{.key = 7};
   for (const std::int64_t offset : {0, 1}) {
     const LogRecord record{script.partition(0), no_offset, 10 + offset};
-    const OperationId id = script.recorder().invoke_send(1, script.tick(), std::span(&record, 1), std::span(&keyed, 1));
+    const OperationId id = script.recorder().invoke_send(1, script.tick(), std::span(&record, 1),
+                                                         std::span(&keyed, 1));
     script.end_send(id, {{offset, record.value}});
   }
   const bool keeps_last = GENERATE(true, false);
   script.final_poll(2, keeps_last ? std::vector<At>{{1, 11}} : std::vector<At>(), 2);
   LogPromises promises;
   promises.retention.push_back({.compact = true});
-  CHECK(check_run_log(script.history(), promises).impact.acks_all == Loss{.records = 2, .gone = keeps_last ? 0u : 1u});
+  CHECK(check_run_log(script.history(), promises).impact.acks_all ==
+        Loss{.records = 2, .gone = keeps_last ? 0u : 1u});
 }
 
 TEST_CASE("loss: a record beyond the last stable offset is gone only if a later one was read") {
@@ -111,11 +120,14 @@ TEST_CASE("loss: a record beyond the last stable offset is gone only if a later 
   send_with(Acks::leader, script, {{5, 10}});
   const bool overtaken = GENERATE(true, false);
   if (overtaken) script.send(2, {0, 20});
-  script.recorder().set_read_committed(script.final_poll(3, overtaken ? std::vector<At>{{0, 20}} : std::vector<At>(), 1));
+  script.recorder().set_read_committed(
+      script.final_poll(3, overtaken ? std::vector<At>{{0, 20}} : std::vector<At>(), 1));
   CHECK(check_run_log(script.history()).impact.any() == overtaken);
 }
 
-TEST_CASE("loss: a final reader that had no response to a poll may have had a record, until it starts over") {
+TEST_CASE(
+    "loss: a final reader that had no response to a poll may have had a record, until it starts "
+    "over") {
   Script script;
   send_with(Acks::leader, script, {{0, 10}});
   script.poll(2, {{0, 10}});
@@ -123,14 +135,17 @@ TEST_CASE("loss: a final reader that had no response to a poll may have had a re
   const bool starts_over = GENERATE(true, false);
   if (starts_over) {
     const LogRecord start{script.partition(0), 0, 0};
-    const OperationId id = script.recorder().invoke_positioning(OperationKind::assign, 3, script.tick(), std::span(&start, 1));
+    const OperationId id = script.recorder().invoke_positioning(
+        OperationKind::assign, 3, script.tick(), std::span(&start, 1));
     script.recorder().complete(id, script.tick(), Outcome::ok);
   }
   script.final_poll(3, {}, 1);
   CHECK(check_run_log(script.history()).impact.any() == starts_over);
 }
 
-TEST_CASE("loss: acks=1 acknowledges in time for the bounds on writes, and does not hide a stall of acks=all") {
+TEST_CASE(
+    "loss: acks=1 acknowledges in time for the bounds on writes, and does not hide a stall of "
+    "acks=all") {
   LogPromises promises;
   promises.write_bound = promises.produce_p99 = 5ms;
   Script script;

@@ -6,11 +6,17 @@
 
 using namespace faultline::checkers;
 
-TEST_CASE("minimum watch: the watermark stands still while the ISR is too small, from the creation on") {
+TEST_CASE(
+    "minimum watch: the watermark stands still while the ISR is too small, from the creation on") {
   MinimumWatch watch;
-  const auto observe = [&](std::int32_t epoch, std::size_t in_sync, std::int64_t watermark, std::size_t minimum = 2) {
+  const auto observe = [&](std::int32_t epoch, std::size_t in_sync, std::int64_t watermark,
+                           std::size_t minimum = 2) {
     return watch.observe(view.partition,
-                         {.node = 1, .partition_epoch = epoch, .replicas = 3, .in_sync = in_sync, .high_watermark = watermark},
+                         {.node = 1,
+                          .partition_epoch = epoch,
+                          .replicas = 3,
+                          .in_sync = in_sync,
+                          .high_watermark = watermark},
                          minimum);
   };
   SECTION("at the first look") { has_only(observe(0, 1, 1), anomaly::committed_below_minimum); }

@@ -24,9 +24,13 @@ std::vector<NumberedBatch> batches(std::int32_t from, std::int32_t to, std::int1
   return made;
 }
 
-std::vector<Finding> check(std::vector<NumberedBatch> logged, std::vector<NumberedBatch> remembered, std::int64_t log_start = 0) {
-  return check_producers(
-      {.node = 1, .partition = "t-0", .log_start = log_start, .logged = std::move(logged), .remembered = std::move(remembered)});
+std::vector<Finding> check(std::vector<NumberedBatch> logged, std::vector<NumberedBatch> remembered,
+                           std::int64_t log_start = 0) {
+  return check_producers({.node = 1,
+                          .partition = "t-0",
+                          .log_start = log_start,
+                          .logged = std::move(logged),
+                          .remembered = std::move(remembered)});
 }
 
 }  // namespace
@@ -40,8 +44,8 @@ TEST_CASE("producer invariants: the last five batches of each producer are remem
   REQUIRE(forgotten.size() == 1);
   CHECK(forgotten.front().anomaly == anomaly::producers_at_odds);
   CHECK(to_text(forgotten.front().sentence) ==
-        "t-0: on node 1, the batch of producer 7, epoch 0, sequence 8 to 9, at offset 708 to 709 is one of the producer's last "
-        "five "
+        "t-0: on node 1, the batch of producer 7, epoch 0, sequence 8 to 9, at offset 708 to 709 "
+        "is one of the producer's last five "
         "in the log, and is not remembered");
 }
 
@@ -56,7 +60,8 @@ TEST_CASE("producer invariants: what is remembered lies in the log, or was delet
   CHECK(check(batches(3, 4), batches(0, 4), 706).empty());
   const std::vector<Finding> gone = check(batches(0, 3), batches(0, 4));
   REQUIRE(gone.size() == 1);
-  CHECK(to_text(gone.front().sentence).find("is remembered, and is not in the log") != std::string::npos);
+  CHECK(to_text(gone.front().sentence).find("is remembered, and is not in the log") !=
+        std::string::npos);
   NumberedBatch elsewhere = batch(4);
   ++elsewhere.base_offset;
   CHECK(check(batches(0, 4), {batch(0), batch(1), batch(2), batch(3), elsewhere}).size() == 2);
@@ -73,7 +78,9 @@ TEST_CASE("producer invariants: a batch that is remembered must not be called ou
   CHECK_FALSE(check_refusal(1, "t-0", again, batches(0, 4)).has_value());
 }
 
-TEST_CASE("producer invariants: a marker is not remembered, and one of a later epoch ends the memory of the batches before") {
+TEST_CASE(
+    "producer invariants: a marker is not remembered, and one of a later epoch ends the memory of "
+    "the batches before") {
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {batch(0)}).empty());
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 0}}, {}).size() == 1);
   CHECK(check({batch(0), {.producer_id = 7, .epoch = 1}}, {}).empty());

@@ -24,7 +24,8 @@ std::vector<LogRecord> nonsense_records(RandomStream& random, std::uint64_t valu
   for (std::uint64_t i = 0; i < count; ++i) {
     LogRecord record;
     record.partition = PartitionIndex(static_cast<std::uint32_t>(random.below(2)));
-    record.offset = random.chance({1, 10}) ? no_offset : random.between(std::int64_t{0}, std::int64_t{5});
+    record.offset =
+        random.chance({1, 10}) ? no_offset : random.between(std::int64_t{0}, std::int64_t{5});
     record.value = static_cast<std::int64_t>(random.below(values + 1));
     records.push_back(record);
   }
@@ -56,19 +57,25 @@ class Nonsense {
       std::vector<LogRecord> records = nonsense_records(random_, 0);
       for (LogRecord& record : records) record.value = static_cast<std::int64_t>(next_value_++);
       if (random_.chance({1, 4})) {
-        open_.push_back({script_.recorder().invoke_txn(process, script_.tick(), records), OperationKind::txn, records.size()});
+        open_.push_back({script_.recorder().invoke_txn(process, script_.tick(), records),
+                         OperationKind::txn, records.size()});
       } else {
-        open_.push_back({script_.recorder().invoke_send(process, script_.tick(), records), OperationKind::send, records.size()});
+        open_.push_back({script_.recorder().invoke_send(process, script_.tick(), records),
+                         OperationKind::send, records.size()});
       }
     } else if (sample < 11) {
-      open_.push_back({script_.recorder().invoke_poll(process, script_.tick(), random_.chance({1, 4})), OperationKind::poll, 0});
+      open_.push_back(
+          {script_.recorder().invoke_poll(process, script_.tick(), random_.chance({1, 4})),
+           OperationKind::poll, 0});
     } else {
-      const OperationKind kind = random_.chance({1, 2}) ? OperationKind::assign : OperationKind::seek;
+      const OperationKind kind =
+          random_.chance({1, 2}) ? OperationKind::assign : OperationKind::seek;
       std::vector<LogRecord> records = nonsense_records(random_, 0);
       for (LogRecord& record : records) {
         if (random_.chance({1, 2})) record.offset = no_offset;
       }
-      open_.push_back({script_.recorder().invoke_positioning(kind, process, script_.tick(), records), kind, 0});
+      open_.push_back(
+          {script_.recorder().invoke_positioning(kind, process, script_.tick(), records), kind, 0});
     }
   }
 
@@ -81,13 +88,16 @@ class Nonsense {
     HistoryRecorder& recorder = script_.recorder();
     if (open.kind == OperationKind::send || open.kind == OperationKind::txn) {
       std::vector<std::int64_t> offsets;
-      for (std::size_t i = 0; i < open.records; ++i) offsets.push_back(random_.between(std::int64_t{-1}, std::int64_t{5}));
-      if (open.kind == OperationKind::send) return recorder.complete_send(open.id, now, outcome, offsets);
+      for (std::size_t i = 0; i < open.records; ++i)
+        offsets.push_back(random_.between(std::int64_t{-1}, std::int64_t{5}));
+      if (open.kind == OperationKind::send)
+        return recorder.complete_send(open.id, now, outcome, offsets);
       recorder.complete_txn(open.id, now, outcome, offsets, nonsense_records(random_, next_value_));
     } else if (open.kind == OperationKind::poll) {
       if (random_.chance({1, 8})) recorder.set_rebalanced(open.id);
       if (random_.chance({1, 3}))
-        recorder.set_exact_end(open.id, PartitionIndex(static_cast<std::uint32_t>(random_.below(2))), 3);
+        recorder.set_exact_end(open.id,
+                               PartitionIndex(static_cast<std::uint32_t>(random_.below(2))), 3);
       recorder.complete_poll(open.id, now, outcome, nonsense_records(random_, next_value_));
     } else {
       recorder.complete(open.id, now, outcome);
@@ -119,7 +129,8 @@ class Sound {
         poll();
       }
     }
-    for (std::uint32_t p = 0; p < 2; ++p) script_.final_poll(9, log_[p], static_cast<std::int64_t>(log_[p].size()), p);
+    for (std::uint32_t p = 0; p < 2; ++p)
+      script_.final_poll(9, log_[p], static_cast<std::int64_t>(log_[p].size()), p);
     return script_.history();
   }
 
@@ -128,12 +139,14 @@ class Sound {
     const std::int32_t process = random_.pick(std::span<const std::int32_t>(processes));
     const auto p = static_cast<std::uint32_t>(random_.below(2));
     const Outcome outcome = sample_outcome(random_);
-    const bool appended = outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
+    const bool appended =
+        outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
     std::vector<At> records;
     const std::uint64_t count = 1 + random_.below(3);
     for (std::uint64_t i = 0; i < count; ++i) {
       const std::int64_t value = next_value_++;
-      records.push_back({outcome == Outcome::ok ? static_cast<std::int64_t>(log_[p].size()) : no_offset, value});
+      records.push_back(
+          {outcome == Outcome::ok ? static_cast<std::int64_t>(log_[p].size()) : no_offset, value});
       if (appended) log_[p].push_back({static_cast<std::int64_t>(log_[p].size()), value});
     }
     script_.send_all(process, records, outcome, p);
@@ -150,7 +163,8 @@ class Sound {
     }
     const std::size_t count = std::min<std::size_t>(log_[p].size() - position, random_.below(5));
     const auto begin = log_[p].begin() + static_cast<std::ptrdiff_t>(position);
-    script_.poll(process, std::vector<At>(begin, begin + static_cast<std::ptrdiff_t>(count)), Outcome::ok, p);
+    script_.poll(process, std::vector<At>(begin, begin + static_cast<std::ptrdiff_t>(count)),
+                 Outcome::ok, p);
     position += count;
   }
 
@@ -164,11 +178,13 @@ class Sound {
 // Returns the index of a random record that satisfies `fits` and belongs to an ok operation of
 // `kind`. Returns the number of records if there is none.
 template <class Fits>
-std::size_t pick_record(const LogHistory& history, RandomStream& random, OperationKind kind, Fits fits) {
+std::size_t pick_record(const LogHistory& history, RandomStream& random, OperationKind kind,
+                        Fits fits) {
   std::vector<std::size_t> candidates;
   for (const LogOperation& operation : history.operations) {
     if (operation.kind != kind || operation.outcome != Outcome::ok) continue;
-    for (std::size_t r = operation.first_record; r < operation.first_record + operation.record_count; ++r) {
+    for (std::size_t r = operation.first_record;
+         r < operation.first_record + operation.record_count; ++r) {
       if (fits(operation, history.records[r])) candidates.push_back(r);
     }
   }
@@ -178,11 +194,12 @@ std::size_t pick_record(const LogHistory& history, RandomStream& random, Operati
 bool any(const LogOperation&, const LogRecord&) { return true; }
 
 bool is_acknowledged(const LogHistory& history, const LogRecord& record) {
-  return std::any_of(history.operations.begin(), history.operations.end(), [&](const LogOperation& operation) {
-    const auto records = history.records_of(operation);
-    return operation.kind == OperationKind::send && operation.outcome == Outcome::ok &&
-           std::find(records.begin(), records.end(), record) != records.end();
-  });
+  return std::any_of(
+      history.operations.begin(), history.operations.end(), [&](const LogOperation& operation) {
+        const auto records = history.records_of(operation);
+        return operation.kind == OperationKind::send && operation.outcome == Outcome::ok &&
+               std::find(records.begin(), records.end(), record) != records.end();
+      });
 }
 
 // Removes a value from every poll. The operations' record ranges shrink, and the gaps between them
@@ -199,33 +216,37 @@ void hide(LogHistory& history, const LogRecord& hidden) {
 std::int64_t length_of(const LogHistory& history, PartitionIndex partition) {
   std::int64_t length = 0;
   for (const LogOperation& operation : history.operations) {
-    if (operation.end_offset != no_offset && operation.end_partition == partition) length = operation.end_offset;
+    if (operation.end_offset != no_offset && operation.end_partition == partition)
+      length = operation.end_offset;
   }
   return length;
 }
 
 bool plant_lost_write(LogHistory& history, RandomStream& random) {
-  const std::size_t at = pick_record(history, random, OperationKind::send, [&](const LogOperation&, const LogRecord& record) {
-    return record.offset + 1 < length_of(history, record.partition);
-  });
+  const std::size_t at = pick_record(
+      history, random, OperationKind::send, [&](const LogOperation&, const LogRecord& record) {
+        return record.offset + 1 < length_of(history, record.partition);
+      });
   if (at == history.records.size()) return false;
   hide(history, LogRecord(history.records[at]));
   return true;
 }
 
 bool plant_unseen(LogHistory& history, RandomStream& random) {
-  const std::size_t at = pick_record(history, random, OperationKind::send, [&](const LogOperation&, const LogRecord& record) {
-    return record.offset + 1 == length_of(history, record.partition);
-  });
+  const std::size_t at = pick_record(
+      history, random, OperationKind::send, [&](const LogOperation&, const LogRecord& record) {
+        return record.offset + 1 == length_of(history, record.partition);
+      });
   if (at == history.records.size()) return false;
   hide(history, LogRecord(history.records[at]));
   return true;
 }
 
 bool plant_inconsistent_offsets(LogHistory& history, RandomStream& random) {
-  const std::size_t at = pick_record(history, random, OperationKind::poll, [&](const LogOperation&, const LogRecord& record) {
-    return record.offset + 1 < length_of(history, record.partition);
-  });
+  const std::size_t at = pick_record(
+      history, random, OperationKind::poll, [&](const LogOperation&, const LogRecord& record) {
+        return record.offset + 1 < length_of(history, record.partition);
+      });
   if (at == history.records.size()) return false;
   ++history.records[at].offset;
   return true;
@@ -235,7 +256,8 @@ bool plant_inconsistent_offsets(LogHistory& history, RandomStream& random) {
 bool plant_duplicate(LogHistory& history, RandomStream& random) {
   const std::size_t at = pick_record(history, random, OperationKind::send, any);
   if (at == history.records.size()) return false;
-  const auto copy = std::find(history.records.rbegin(), history.records.rend(), history.records[at]);
+  const auto copy =
+      std::find(history.records.rbegin(), history.records.rend(), history.records[at]);
   copy->offset = length_of(history, copy->partition) + 1;
   return true;
 }
@@ -244,7 +266,8 @@ bool plant_aborted_read(LogHistory& history, RandomStream& random) {
   const std::size_t at = pick_record(history, random, OperationKind::send, any);
   if (at == history.records.size()) return false;
   for (LogOperation& operation : history.operations) {
-    if (at >= operation.first_record && at < operation.first_record + operation.record_count) operation.outcome = Outcome::fail;
+    if (at >= operation.first_record && at < operation.first_record + operation.record_count)
+      operation.outcome = Outcome::fail;
   }
   return true;
 }
@@ -257,17 +280,20 @@ bool plant_garbage_read(LogHistory& history, RandomStream& random) {
 }
 
 bool plant_skip(LogHistory& history, RandomStream& random) {
-  const std::size_t at =
-      pick_record(history, random, OperationKind::poll, [&](const LogOperation& operation, const LogRecord& record) {
-        const auto records = history.records_of(operation);
-        return records.size() > 2 && !(record == records.front()) && !(record == records.back()) &&
-               is_acknowledged(history, record);
-      });
+  const std::size_t at = pick_record(history, random, OperationKind::poll,
+                                     [&](const LogOperation& operation, const LogRecord& record) {
+                                       const auto records = history.records_of(operation);
+                                       return records.size() > 2 && !(record == records.front()) &&
+                                              !(record == records.back()) &&
+                                              is_acknowledged(history, record);
+                                     });
   if (at == history.records.size()) return false;
   for (LogOperation& operation : history.operations) {
-    if (at < operation.first_record || at >= operation.first_record + operation.record_count) continue;
+    if (at < operation.first_record || at >= operation.first_record + operation.record_count)
+      continue;
     const auto begin = history.records.begin() + static_cast<std::ptrdiff_t>(at);
-    std::move(begin + 1, history.records.begin() + operation.first_record + operation.record_count, begin);
+    std::move(begin + 1, history.records.begin() + operation.first_record + operation.record_count,
+              begin);
     --operation.record_count;
     return true;
   }
@@ -275,15 +301,17 @@ bool plant_skip(LogHistory& history, RandomStream& random) {
 }
 
 bool plant_int_nonmonotonic_poll(LogHistory& history, RandomStream& random) {
-  const std::size_t at = pick_record(
-      history, random, OperationKind::poll,
-      [&](const LogOperation& operation, const LogRecord& record) { return !(record == history.records_of(operation).back()); });
+  const std::size_t at = pick_record(history, random, OperationKind::poll,
+                                     [&](const LogOperation& operation, const LogRecord& record) {
+                                       return !(record == history.records_of(operation).back());
+                                     });
   if (at == history.records.size()) return false;
   std::swap(history.records[at], history.records[at + 1]);
   return true;
 }
 
-// The operation after the one that `process` made first and that has records becomes a repetition of it.
+// The operation after the one that `process` made first and that has records becomes a repetition
+// of it.
 bool plant_nonmonotonic_poll(LogHistory& history, RandomStream& random) {
   const std::int32_t process = static_cast<std::int32_t>(4 + random.below(3));
   const LogOperation* before = nullptr;
@@ -291,8 +319,8 @@ bool plant_nonmonotonic_poll(LogHistory& history, RandomStream& random) {
     if (operation.process != process) continue;
     if (operation.kind != OperationKind::poll) before = nullptr;
     if (operation.kind != OperationKind::poll || operation.record_count == 0) continue;
-    if (before != nullptr &&
-        history.records[before->first_record].partition == history.records[operation.first_record].partition) {
+    if (before != nullptr && history.records[before->first_record].partition ==
+                                 history.records[operation.first_record].partition) {
       operation.first_record = before->first_record;
       operation.record_count = before->record_count;
       return true;

@@ -26,8 +26,10 @@ TEST_CASE("rules: causes come before their consequences") {
   CHECK(rank_of("no such rule") == all_rules().size());
 }
 
-TEST_CASE("rules: those that a system registers are known once, and come before the built-in ones") {
-  constexpr Rule own[]{{"two-primaries", Severity::safety, "primary-backup", "a view has one primary", "its README"}};
+TEST_CASE(
+    "rules: those that a system registers are known once, and come before the built-in ones") {
+  constexpr Rule own[]{{"two-primaries", Severity::safety, "primary-backup",
+                        "a view has one primary", "its README"}};
   register_rules(own);
   const std::size_t count = all_rules().size();
   register_rules(own);

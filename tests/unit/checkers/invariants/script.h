@@ -1,4 +1,5 @@
-// Script: writes small histories by hand. Partitions are "t-0", "t-1", ...; every event takes one millisecond.
+// Script: writes small histories by hand. Partitions are "t-0", "t-1", ...; every event takes one
+// millisecond.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +21,18 @@ struct At {
 class Script {
  public:
   /// Adds the invocation and completion of a send of one value to partition `on`.
-  OperationId send(std::int32_t process, At record, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
+  OperationId send(std::int32_t process, At record, Outcome outcome = Outcome::ok,
+                   std::uint32_t on = 0) {
     return send_all(process, {record}, outcome, on);
   }
-  OperationId send_all(std::int32_t process, std::vector<At> records, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
+  OperationId send_all(std::int32_t process, std::vector<At> records, Outcome outcome = Outcome::ok,
+                       std::uint32_t on = 0) {
     const OperationId id = begin_send(process, records, on);
     end_send(id, records, outcome);
     return id;
   }
-  OperationId begin_send(std::int32_t process, const std::vector<At>& records, std::uint32_t on = 0) {
+  OperationId begin_send(std::int32_t process, const std::vector<At>& records,
+                         std::uint32_t on = 0) {
     return recorder_.invoke_send(process, tick(), rows(records, on));
   }
   void end_send(OperationId id, const std::vector<At>& records, Outcome outcome = Outcome::ok) {
@@ -37,17 +41,20 @@ class Script {
     recorder_.complete_send(id, tick(), outcome, offsets);
   }
 
-  OperationId poll(std::int32_t process, std::vector<At> records, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
+  OperationId poll(std::int32_t process, std::vector<At> records, Outcome outcome = Outcome::ok,
+                   std::uint32_t on = 0) {
     const OperationId id = recorder_.invoke_poll(process, tick());
     recorder_.complete_poll(id, tick(), outcome, rows(records, on));
     return id;
   }
   OperationId begin_poll(std::int32_t process) { return recorder_.invoke_poll(process, tick()); }
-  void end_poll(OperationId id, std::vector<At> records, Outcome outcome = Outcome::ok, std::uint32_t on = 0) {
+  void end_poll(OperationId id, std::vector<At> records, Outcome outcome = Outcome::ok,
+                std::uint32_t on = 0) {
     recorder_.complete_poll(id, tick(), outcome, rows(records, on));
   }
   /// Adds a partition's final poll, which found the end offset `end`.
-  OperationId final_poll(std::int32_t process, std::vector<At> records, std::int64_t end, std::uint32_t on = 0) {
+  OperationId final_poll(std::int32_t process, std::vector<At> records, std::int64_t end,
+                         std::uint32_t on = 0) {
     const OperationId id = recorder_.invoke_poll(process, tick(), true);
     recorder_.set_exact_end(id, partition(on), end);
     recorder_.complete_poll(id, tick(), Outcome::ok, rows(records, on));
@@ -56,7 +63,8 @@ class Script {
 
   void position(OperationKind kind, std::int32_t process, std::uint32_t on = 0) {
     const LogRecord listed{partition(on), no_offset, 0};
-    const OperationId id = recorder_.invoke_positioning(kind, process, tick(), std::span(&listed, 1));
+    const OperationId id =
+        recorder_.invoke_positioning(kind, process, tick(), std::span(&listed, 1));
     recorder_.complete(id, tick(), Outcome::ok);
   }
 

@@ -6,9 +6,13 @@
 
 namespace faultline::checkers {
 
-TEST_CASE("transaction watch: an open transaction hangs unless a coordinator has both its producer and its partition") {
+TEST_CASE(
+    "transaction watch: an open transaction hangs unless a coordinator has both its producer and "
+    "its partition") {
   const std::vector<CoordinatedTransaction> known{{"a", 7, 0, 3s, false, {{"t", 0}}}};
-  const auto checked = [&](const OpenTransaction& open) { return check_open_transactions({&open, 1}, known); };
+  const auto checked = [&](const OpenTransaction& open) {
+    return check_open_transactions({&open, 1}, known);
+  };
   CHECK(checked({{"t", 0}, 7, 5}).empty());
   CHECK(checked({{"t", 1}, 7, 5}).at(0).anomaly == anomaly::hanging_transaction);
   CHECK(checked({{"t", 0}, 8, 5}).size() == 1);

@@ -32,7 +32,9 @@ TEST_CASE("vacuity: counts what was done, and names what was never looked at") {
   CHECK(did.never_read_to_end == std::vector<std::string>{"t-1", "t-2"});
 }
 
-TEST_CASE("vacuity: a fault counts if an operation was under way in it; one that never ended counts at its beginning only") {
+TEST_CASE(
+    "vacuity: a fault counts if an operation was under way in it; one that never ended counts at "
+    "its beginning only") {
   Script script;
   script.begin_send(1, {{no_offset, 9}});                    // 1 ms, never ends
   const OperationId slow = script.begin_send(2, {{0, 10}});  // 2 ms
@@ -76,14 +78,15 @@ TEST_CASE("vacuity: requirements that are not met are said in words, and bounds 
   required.min_faults_overlapping = 1;
   required.every_partition_polled = true;
   required.every_partition_read_to_end = true;
-  CHECK(unmet(required, did) == std::vector<std::string>{
-                                    "10 records were acknowledged, 11 are required",
-                                    "30 records were read, 31 are required",
-                                    "9 of 10 acknowledged records were ever read, a share of 91/100 is required",
-                                    "26 of 100 operations are indefinite, at most a share of 1/4 is allowed",
-                                    "0 faults overlapped an operation, 1 are required",
-                                    "no record was ever read from t-1",
-                                    "no final read reached the end of t-0, t-1",
-                                });
+  CHECK(unmet(required, did) ==
+        std::vector<std::string>{
+            "10 records were acknowledged, 11 are required",
+            "30 records were read, 31 are required",
+            "9 of 10 acknowledged records were ever read, a share of 91/100 is required",
+            "26 of 100 operations are indefinite, at most a share of 1/4 is allowed",
+            "0 faults overlapped an operation, 1 are required",
+            "no record was ever read from t-1",
+            "no final read reached the end of t-0, t-1",
+        });
   CHECK(unmet(required, {}).size() == 3);
 }

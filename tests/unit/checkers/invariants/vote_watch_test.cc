@@ -24,7 +24,9 @@ TEST_CASE("vote watch: no voter votes for a log that is older than its own") {
   has_only(watch.decides(b, 5, a, {4, 1}), anomaly::vote_for_older_log);
 }
 
-TEST_CASE("vote watch: a directory has one vote in a term, which it may repeat; on another disk a node is another voter") {
+TEST_CASE(
+    "vote watch: a directory has one vote in a term, which it may repeat; on another disk a node "
+    "is another voter") {
   VoteWatch watch;
   CHECK(watch.promises(a, 5, b).empty());
   CHECK(watch.promises(a, 5, b).empty());
@@ -48,7 +50,8 @@ TEST_CASE("vote watch: what a leader commits is on the disks of a majority of th
   has_only(watch.commits(a, 6, {5, 9}, voters), anomaly::committed_of_older_term);
 }
 
-TEST_CASE("vote watch: a voter that had an entry, and has gone on under another leader, counts for it") {
+TEST_CASE(
+    "vote watch: a voter that had an entry, and has gone on under another leader, counts for it") {
   VoteWatch watch;
   watch.persists(a, {5, 9});
   watch.persists(b, {5, 9});
@@ -61,7 +64,9 @@ TEST_CASE("vote watch: a vote is told when it is durable") {
   has_only(check_vote_told(a, 5, false), anomaly::vote_not_durable);
 }
 
-TEST_CASE("vote watch: voters change after the last change and an entry of the leader's term are committed") {
+TEST_CASE(
+    "vote watch: voters change after the last change and an entry of the leader's term are "
+    "committed") {
   CHECK(check_voter_change(a, 5, {5, 9}, 0).empty());
   has_only(check_voter_change(a, 5, {4, 9}, 0), anomaly::voters_changed_too_early);
   has_only(check_voter_change(a, 5, {5, 9}, 1), anomaly::voters_changed_too_early);

@@ -11,7 +11,8 @@ namespace {
 using enum ConsistencyLevel;
 
 TEST_CASE("consistency level: every name is understood, and some that others use") {
-  for (const ConsistencyLevel level : all_consistency_levels()) CHECK(parse_consistency_level(to_string(level)) == level);
+  for (const ConsistencyLevel level : all_consistency_levels())
+    CHECK(parse_consistency_level(to_string(level)) == level);
   CHECK(parse_consistency_level("PL-2.99") == repeatable_read);
   CHECK(parse_consistency_level("strong-serializable") == strict_serializable);
   CHECK(parse_consistency_level("eventual") == std::nullopt);
@@ -25,9 +26,12 @@ TEST_CASE("consistency level: the cycles each proscribes") {
   };
   const auto none_allowed = static_cast<CycleKind>(cycle_kinds.size());
   for (const Row& row :
-       {Row{read_uncommitted, CycleKind::g1c, OrderKind::none}, Row{read_committed, CycleKind::g_single, OrderKind::none},
-        Row{cursor_stability, CycleKind::g_single, OrderKind::none}, Row{snapshot_isolation, CycleKind::g2_item, OrderKind::none},
-        Row{repeatable_read, none_allowed, OrderKind::none}, Row{serializable, none_allowed, OrderKind::none},
+       {Row{read_uncommitted, CycleKind::g1c, OrderKind::none},
+        Row{read_committed, CycleKind::g_single, OrderKind::none},
+        Row{cursor_stability, CycleKind::g_single, OrderKind::none},
+        Row{snapshot_isolation, CycleKind::g2_item, OrderKind::none},
+        Row{repeatable_read, none_allowed, OrderKind::none},
+        Row{serializable, none_allowed, OrderKind::none},
         Row{strong_session_read_uncommitted, CycleKind::g1c, OrderKind::process},
         Row{strong_session_snapshot_isolation, CycleKind::g2_item, OrderKind::process},
         Row{strong_session_serializable, none_allowed, OrderKind::process},
@@ -36,7 +40,8 @@ TEST_CASE("consistency level: the cycles each proscribes") {
     for (const CycleKind kind : cycle_kinds) {
       for (const OrderKind order : order_kinds) {
         INFO(to_string(row.level) << " " << cycle_name(kind, order));
-        CHECK(proscribes(row.level, cycle_name(kind, order)) == (kind < row.worst_allowed && order <= row.order));
+        CHECK(proscribes(row.level, cycle_name(kind, order)) ==
+              (kind < row.worst_allowed && order <= row.order));
       }
     }
   }
@@ -57,7 +62,9 @@ TEST_CASE("consistency level: the other anomalies") {
 }
 
 TEST_CASE("consistency level: the weakest levels that are ruled out") {
-  const auto ruled_out = [](std::vector<std::string> anomalies) { return weakest_ruled_out(anomalies); };
+  const auto ruled_out = [](std::vector<std::string> anomalies) {
+    return weakest_ruled_out(anomalies);
+  };
   CHECK(ruled_out({}).empty());
   CHECK(ruled_out({"G0"}) == std::vector{read_uncommitted});
   CHECK(ruled_out({"G1a"}) == std::vector{read_committed});

@@ -13,7 +13,8 @@ namespace faultline::transactions {
 namespace {
 
 // The nodes below `relays` that edges lead to from `from`, through any number of relays.
-std::set<std::uint32_t> reached(const DependencyGraph& graph, std::uint32_t from, std::uint32_t relays) {
+std::set<std::uint32_t> reached(const DependencyGraph& graph, std::uint32_t from,
+                                std::uint32_t relays) {
   std::set<std::uint32_t> result;
   std::vector<std::uint32_t> rest;
   for (const Edge edge : graph.edges_of(from)) {
@@ -35,7 +36,9 @@ std::set<std::uint32_t> reached(const DependencyGraph& graph, std::uint32_t from
   return result;
 }
 
-TEST_CASE("dependency graph: a product leads from each source to each target but itself, in linearly many edges") {
+TEST_CASE(
+    "dependency graph: a product leads from each source to each target but itself, in linearly "
+    "many edges") {
   RandomStream random = RandomSource(1).stream("products");
   constexpr std::uint32_t nodes = 60;
   for (std::uint32_t i = 0; i < 300; ++i) {
@@ -53,7 +56,8 @@ TEST_CASE("dependency graph: a product leads from each source to each target but
     CHECK(graph.edge_count() <= 2 * sources.size() + 4 * targets.size());
     for (std::uint32_t node = 0; node < nodes; ++node) {
       std::set<std::uint32_t> expected;
-      if (std::find(sources.begin(), sources.end(), node) != sources.end()) expected.insert(targets.begin(), targets.end());
+      if (std::find(sources.begin(), sources.end(), node) != sources.end())
+        expected.insert(targets.begin(), targets.end());
       expected.erase(node);
       REQUIRE(reached(graph, node, nodes) == expected);
     }

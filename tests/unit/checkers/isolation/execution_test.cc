@@ -31,10 +31,12 @@ bool reads_fit(const PlannedTransaction& transaction, State snapshot) {
   return true;
 }
 
-// Tries all executions in which each transaction sees a snapshot, and replaces nothing that was committed since.
+// Tries all executions in which each transaction sees a snapshot, and replaces nothing that was
+// committed since.
 class Executions {
  public:
-  Executions(const PlannedHistory& plan, bool serial) : plan_(plan), serial_(serial), phases_(plan.transactions.size()) {}
+  Executions(const PlannedHistory& plan, bool serial)
+      : plan_(plan), serial_(serial), phases_(plan.transactions.size()) {}
 
   bool explain() { return go_on({}, 0); }
 
@@ -95,20 +97,27 @@ Tally check(ConsistencyLevel level, bool serial) {
   RandomStream random = RandomSource(executions_seed).stream(to_string(level));
   Tally tally;
   for (std::uint32_t i = 0; i < executions; ++i) {
-    const PlannedHistory plan = random_history(
-        random, {.workload = Workload::rw_register, .transactions_max = 5, .keys_max = 2, .operations_max = 3, .only_ok = true});
-    const TransactionOptions options{
-        .workload = Workload::rw_register, .level = level, .register_orders = orders_implied_by(level), .out_of_budget = {}};
+    const PlannedHistory plan = random_history(random, {.workload = Workload::rw_register,
+                                                        .transactions_max = 5,
+                                                        .keys_max = 2,
+                                                        .operations_max = 3,
+                                                        .only_ok = true});
+    const TransactionOptions options{.workload = Workload::rw_register,
+                                     .level = level,
+                                     .register_orders = orders_implied_by(level),
+                                     .out_of_budget = {}};
     const TransactionVerdict verdict = check_transactions(build(plan), options);
     const bool invalid = verdict.verdict.outcome == checkers::Verdict::Outcome::invalid;
     const bool explained = Executions(plan, serial).explain();
     if (explained && invalid) {
-      FAIL("history " << i << " of seed " << executions_seed << " is an execution, and " << verdict.verdict.counts.front().anomaly
-                      << " was found:\n"
+      FAIL("history " << i << " of seed " << executions_seed << " is an execution, and "
+                      << verdict.verdict.counts.front().anomaly << " was found:\n"
                       << to_text(plan));
     }
-    if (verdict.verdict.outcome == checkers::Verdict::Outcome::unknown) continue;  // values that were written twice
-    if (!invalid && (check_level(build(plan), options).verdict.outcome == checkers::Verdict::Outcome::valid) != explained)
+    // values that were written twice
+    if (verdict.verdict.outcome == checkers::Verdict::Outcome::unknown) continue;
+    if (!invalid && (check_level(build(plan), options).verdict.outcome ==
+                     checkers::Verdict::Outcome::valid) != explained)
       FAIL("the search for an execution is wrong about history " << i << ":\n" << to_text(plan));
     tally.explained += explained;
     tally.unexplained += !explained;
@@ -117,11 +126,13 @@ Tally check(ConsistencyLevel level, bool serial) {
   return tally;
 }
 
-TEST_CASE("transactions: what an execution explains is never invalid, and little of the rest is valid") {
-  for (const auto& [level, serial] :
-       {std::pair(ConsistencyLevel::snapshot_isolation, false), std::pair(ConsistencyLevel::serializable, true)}) {
+TEST_CASE(
+    "transactions: what an execution explains is never invalid, and little of the rest is valid") {
+  for (const auto& [level, serial] : {std::pair(ConsistencyLevel::snapshot_isolation, false),
+                                      std::pair(ConsistencyLevel::serializable, true)}) {
     const Tally tally = check(level, serial);
-    INFO(to_string(level) << ": " << tally.explained << " explained, " << tally.found << " of " << tally.unexplained << " found");
+    INFO(to_string(level) << ": " << tally.explained << " explained, " << tally.found << " of "
+                          << tally.unexplained << " found");
     CHECK(tally.explained > executions / 10);
     CHECK(tally.unexplained > executions / 10);
     CHECK(tally.found >= tally.unexplained * 99ull / 100);

@@ -19,7 +19,8 @@ std::string said_of(const PlannedHistory& plan, Workload workload) {
   const TransactionVerdict verdict = check_transactions(build(plan), options);
   std::string text(to_string(verdict.verdict.outcome));
   std::vector<std::string> counts;
-  for (const auto& count : verdict.verdict.counts) counts.push_back(count.anomaly + " " + std::to_string(count.count));
+  for (const auto& count : verdict.verdict.counts)
+    counts.push_back(count.anomaly + " " + std::to_string(count.count));
   std::sort(counts.begin(), counts.end());
   for (const std::string& count : counts) text += ", " + count;
   return text;
@@ -31,7 +32,8 @@ void expect_same(std::string_view stream, Change change) {
   RandomStream random = RandomSource(metamorphic_seed).stream(stream);
   for (std::uint32_t i = 0; i < metamorphic_histories; ++i) {
     const Workload workload = random.chance({1, 2}) ? Workload::list_append : Workload::rw_register;
-    const PlannedHistory plan = random_history(random, {.workload = workload, .transactions_max = 12, .processes_max = 5});
+    const PlannedHistory plan =
+        random_history(random, {.workload = workload, .transactions_max = 12, .processes_max = 5});
     PlannedHistory changed = plan;
     change(random, changed, workload);
     const std::string before = said_of(plan, workload);
@@ -55,7 +57,9 @@ TEST_CASE("transactions: values may be called anything") {
   expect_same("values", [](RandomStream& random, PlannedHistory& plan, Workload) {
     // An odd factor permutes the codes: small, dense values become large and scattered ones.
     const std::uint32_t factor = 2 * static_cast<std::uint32_t>(random.below(1u << 20)) + 1;
-    const auto renamed = [factor](std::uint32_t value) { return (value * factor) & (first_text - 1); };
+    const auto renamed = [factor](std::uint32_t value) {
+      return (value * factor) & (first_text - 1);
+    };
     for_each_operation(plan, [&](PlannedOperation& operation) {
       if (operation.value != nothing) operation.value = renamed(operation.value);
       for (std::uint32_t& value : operation.list) value = renamed(value);
@@ -65,13 +69,15 @@ TEST_CASE("transactions: values may be called anything") {
 
 TEST_CASE("transactions: keys may be called anything") {
   expect_same("keys", [](RandomStream&, PlannedHistory& plan, Workload) {
-    for_each_operation(plan, [&](PlannedOperation& operation) { operation.key = 17 - 5 * operation.key; });
+    for_each_operation(
+        plan, [&](PlannedOperation& operation) { operation.key = 17 - 5 * operation.key; });
   });
 }
 
 TEST_CASE("transactions: processes may be called anything") {
   expect_same("processes", [](RandomStream&, PlannedHistory& plan, Workload) {
-    for (PlannedTransaction& transaction : plan.transactions) transaction.process = -7 * transaction.process - 3;
+    for (PlannedTransaction& transaction : plan.transactions)
+      transaction.process = -7 * transaction.process - 3;
   });
 }
 
@@ -84,7 +90,8 @@ TEST_CASE("transactions: an unrelated key changes nothing") {
     for (PlannedTransaction& transaction : plan.transactions) {
       if (!random.chance({1, 2})) continue;
       ++value;
-      const PlannedOperation operation = lists ? append(50 + value, value) : write(50 + value, value);
+      const PlannedOperation operation =
+          lists ? append(50 + value, value) : write(50 + value, value);
       const auto at = static_cast<std::ptrdiff_t>(random.below(transaction.operations.size() + 1));
       transaction.operations.insert(transaction.operations.begin() + at, operation);
     }
@@ -96,27 +103,33 @@ TEST_CASE("transactions: a failed transaction of which nothing was read may be l
     std::vector<std::pair<std::uint32_t, std::uint32_t>> read;
     std::vector<std::pair<std::uint32_t, std::uint32_t>> written;
     for_each_operation(plan, [&](PlannedOperation& operation) {
-      if (operation.function == Function::read_register) read.emplace_back(operation.key, operation.value);
+      if (operation.function == Function::read_register)
+        read.emplace_back(operation.key, operation.value);
       for (const std::uint32_t value : operation.list) read.emplace_back(operation.key, value);
       if (operation.function == Function::append || operation.function == Function::write) {
         written.emplace_back(operation.key, operation.value);
       }
     });
     for (PlannedTransaction& transaction : plan.transactions) {
-      const bool seen = std::any_of(transaction.operations.begin(), transaction.operations.end(), [&](const PlannedOperation& o) {
-        const std::pair position(o.key, o.value);
-        return std::count(read.begin(), read.end(), position) > 0 || std::count(written.begin(), written.end(), position) > 1;
-      });
+      const bool seen =
+          std::any_of(transaction.operations.begin(), transaction.operations.end(),
+                      [&](const PlannedOperation& o) {
+                        const std::pair position(o.key, o.value);
+                        return std::count(read.begin(), read.end(), position) > 0 ||
+                               std::count(written.begin(), written.end(), position) > 1;
+                      });
       if (transaction.outcome == checkers::Outcome::fail && !seen) transaction.operations.clear();
     }
   });
 }
 
 TEST_CASE("transactions: a key split into two histories' worth of keys is checked key by key") {
-  // Twice the same history on other keys and in other processes, one copy after the other: everything of data is there twice.
+  // Twice the same history on other keys and in other processes, one copy after the other:
+  // everything of data is there twice.
   RandomStream random = RandomSource(metamorphic_seed).stream("split");
   for (std::uint32_t i = 0; i < metamorphic_histories; ++i) {
-    const PlannedHistory plan = random_history(random, {.workload = Workload::list_append, .transactions_max = 8});
+    const PlannedHistory plan =
+        random_history(random, {.workload = Workload::list_append, .transactions_max = 8});
     PlannedHistory twice = plan;
     const auto count = static_cast<std::uint32_t>(plan.transactions.size());
     for (PlannedTransaction transaction : plan.transactions) {
@@ -124,12 +137,14 @@ TEST_CASE("transactions: a key split into two histories' worth of keys is checke
       for (PlannedOperation& operation : transaction.operations) operation.key += 100;
       twice.transactions.push_back(transaction);
     }
-    for (const PlannedEvent& event : plan.events) twice.events.push_back({event.transaction + count, event.ended});
+    for (const PlannedEvent& event : plan.events)
+      twice.events.push_back({event.transaction + count, event.ended});
     const TransactionVerdict once = check_transactions(build(plan), {});
     const TransactionVerdict both = check_transactions(build(twice), {});
     INFO("history " << i << " of seed " << metamorphic_seed << "\n" << to_text(plan));
     REQUIRE(once.verdict.counts.size() == both.verdict.counts.size());
-    for (const auto& anomaly : once.verdict.counts) REQUIRE(both.verdict.count(anomaly.anomaly) == 2 * anomaly.count);
+    for (const auto& anomaly : once.verdict.counts)
+      REQUIRE(both.verdict.count(anomaly.anomaly) == 2 * anomaly.count);
   }
 }
 

@@ -46,7 +46,8 @@ class NaiveCycles {
       if (order > strongest) break;
       for (const std::uint32_t component : components(order)) {
         CycleNames names = 0;
-        for (std::uint32_t t = 0; t < graph_.count; ++t) names |= (component >> t & 1u) != 0 ? found[t] : 0;
+        for (std::uint32_t t = 0; t < graph_.count; ++t)
+          names |= (component >> t & 1u) != 0 ? found[t] : 0;
         enumerate(component, order);
         for (const CycleKind kind : cycle_kinds) {
           const std::size_t length = shortest_[static_cast<std::size_t>(kind)];
@@ -54,7 +55,8 @@ class NaiveCycles {
           names |= cycle_bit(kind, order);
           result[cycle_name(kind, order)].insert(length);
         }
-        for (std::uint32_t t = 0; t < graph_.count; ++t) found[t] |= (component >> t & 1u) != 0 ? names : 0;
+        for (std::uint32_t t = 0; t < graph_.count; ++t)
+          found[t] |= (component >> t & 1u) != 0 ? names : 0;
       }
     }
     return result;
@@ -65,10 +67,12 @@ class NaiveCycles {
   std::vector<std::uint32_t> components(OrderKind order) const {
     std::array<std::uint32_t, SmallGraph::most> reach{};
     for (std::uint32_t t = 0; t < graph_.count; ++t) {
-      for (std::uint32_t kind = 0; kind < 3u + static_cast<std::uint32_t>(order); ++kind) reach[t] |= graph_.edges[kind][t];
+      for (std::uint32_t kind = 0; kind < 3u + static_cast<std::uint32_t>(order); ++kind)
+        reach[t] |= graph_.edges[kind][t];
     }
     for (std::uint32_t via = 0; via < graph_.count; ++via) {
-      for (std::uint32_t t = 0; t < graph_.count; ++t) reach[t] |= (reach[t] >> via & 1u) != 0 ? reach[via] : 0;
+      for (std::uint32_t t = 0; t < graph_.count; ++t)
+        reach[t] |= (reach[t] >> via & 1u) != 0 ? reach[via] : 0;
     }
     std::vector<std::uint32_t> result;
     std::uint32_t done = 0;
@@ -111,7 +115,8 @@ class NaiveCycles {
     for (std::uint32_t k = 0; k < 3u + static_cast<std::uint32_t>(order); ++k) {
       const auto kind = static_cast<EdgeKind>(k);
       const bool rw = kind == EdgeKind::rw;
-      std::uint32_t targets = graph_.edges[k][walk.at] & allowed & (~walk.visited | 1u << walk.start);
+      std::uint32_t targets =
+          graph_.edges[k][walk.at] & allowed & (~walk.visited | 1u << walk.start);
       while (targets != 0) {
         const auto target = static_cast<std::uint32_t>(std::countr_zero(targets));
         targets &= targets - 1;
@@ -139,7 +144,8 @@ class NaiveCycles {
     CycleKind kind = walk.wr ? CycleKind::g1c : CycleKind::g0;
     if (walk.rw == 1) kind = CycleKind::g_single;
     if (walk.rw > 1) {
-      kind = walk.adjacent || (walk.first_is_rw && walk.last_is_rw) ? CycleKind::g2_item : CycleKind::g_nonadjacent;
+      kind = walk.adjacent || (walk.first_is_rw && walk.last_is_rw) ? CycleKind::g2_item
+                                                                    : CycleKind::g_nonadjacent;
     }
     std::size_t& shortest = shortest_[static_cast<std::size_t>(kind)];
     if (shortest == 0 || walk.length < shortest) shortest = walk.length;

@@ -8,17 +8,25 @@ namespace {
 
 using List = std::vector<std::uint32_t>;
 
-bool is_prefix(const List& a, const List& b) { return a.size() <= b.size() && std::equal(a.begin(), a.end(), b.begin()); }
+bool is_prefix(const List& a, const List& b) {
+  return a.size() <= b.size() && std::equal(a.begin(), a.end(), b.begin());
+}
 
-bool has_twice(const List& list) { return std::set<std::uint32_t>(list.begin(), list.end()).size() < list.size(); }
+bool has_twice(const List& list) {
+  return std::set<std::uint32_t>(list.begin(), list.end()).size() < list.size();
+}
 
-bool contains(const List& list, std::uint32_t value) { return std::find(list.begin(), list.end(), value) != list.end(); }
+bool contains(const List& list, std::uint32_t value) {
+  return std::find(list.begin(), list.end(), value) != list.end();
+}
 
 }  // namespace
 
 void NaiveTransactions::collect() {
-  const auto write_function = options_.workload == Workload::list_append ? Function::append : Function::write;
-  const auto read_function = options_.workload == Workload::list_append ? Function::read_list : Function::read_register;
+  const auto write_function =
+      options_.workload == Workload::list_append ? Function::append : Function::write;
+  const auto read_function =
+      options_.workload == Workload::list_append ? Function::read_list : Function::read_register;
   graph_.count = static_cast<std::uint32_t>(history_.transactions.size());
   std::set<std::pair<std::uint32_t, std::uint32_t>> values;
   for (std::uint32_t t = 0; t < history_.transactions.size(); ++t) {
@@ -27,8 +35,11 @@ void NaiveTransactions::collect() {
     for (const MicroOperation& operation : history_.operations_of(t)) {
       const std::uint32_t key = operation.key().value();
       const Function function = operation.function();
-      if (function != write_function && function != read_function && function != Function::read_unknown) unusable_.insert(key);
-      if (function == write_function && (operation.value() == nil || !values.emplace(key, operation.argument).second)) {
+      if (function != write_function && function != read_function &&
+          function != Function::read_unknown)
+        unusable_.insert(key);
+      if (function == write_function &&
+          (operation.value() == nil || !values.emplace(key, operation.argument).second)) {
         unusable_.insert(key);
       }
       if (function != Function::read_unknown) {
@@ -42,9 +53,10 @@ void NaiveTransactions::collect() {
   std::erase_if(operations_, [this](const Operation& o) { return unusable_.count(o.key) != 0; });
   for (const Operation& o : operations_) {
     if (!o.write) continue;
-    const bool final = std::none_of(operations_.begin(), operations_.end(), [&](const Operation& p) {
-      return p.write && p.transaction == o.transaction && p.key == o.key && p.at > o.at;
-    });
+    const bool final =
+        std::none_of(operations_.begin(), operations_.end(), [&](const Operation& p) {
+          return p.write && p.transaction == o.transaction && p.key == o.key && p.at > o.at;
+        });
     written_[{o.key, o.value}] = {o.transaction, o.at, final};
   }
   for (const Operation& o : operations_) {
@@ -87,7 +99,8 @@ void NaiveTransactions::check_lists_of(std::uint32_t key) {
       if (w && failed(w->transaction)) aborted.insert(value);
     }
     const auto last = o.list.empty() ? std::nullopt : writer(key, o.list.back());
-    if (last && last->transaction != o.transaction && !failed(last->transaction) && !last->final) count("G1b");
+    if (last && last->transaction != o.transaction && !failed(last->transaction) && !last->final)
+      count("G1b");
   }
   if (!compatible) count("incompatible-order");
   for (std::size_t i = 0; i < garbage.size(); ++i) count("garbage-read");
@@ -98,22 +111,26 @@ void NaiveTransactions::check_lists_of(std::uint32_t key) {
     if (!w || !failed(w->transaction)) continue;
     for (std::size_t j = i + 1; j < longest.size(); ++j) {
       const auto later = writer(key, longest[j]);
-      const bool repeated = std::find(longest.begin(), longest.begin() + static_cast<std::ptrdiff_t>(j), longest[j]) !=
-                            longest.begin() + static_cast<std::ptrdiff_t>(j);
+      const bool repeated =
+          std::find(longest.begin(), longest.begin() + static_cast<std::ptrdiff_t>(j),
+                    longest[j]) != longest.begin() + static_cast<std::ptrdiff_t>(j);
       if (later && effective(later->transaction) && !repeated) dirty.insert(longest[i]);
     }
   }
   for (std::size_t i = 0; i < dirty.size(); ++i) count("dirty-update");
-  // The transactions that read a version before touching the key otherwise, and then appended to it.
+  // The transactions that read a version before touching the key otherwise, and then appended to
+  // it.
   std::map<List, std::set<std::uint32_t>> updates;
   std::set<std::uint32_t> touched;
   std::map<std::uint32_t, List> first_read;
   for (const Operation& o : operations_) {
     if (o.key != key || !ok(o.transaction)) continue;
-    const bool has_own = std::ranges::any_of(o.list, [&](std::uint32_t value) { return wrote(o.transaction, key, value); });
+    const bool has_own = std::ranges::any_of(
+        o.list, [&](std::uint32_t value) { return wrote(o.transaction, key, value); });
     if (!o.write && !has_own && touched.count(o.transaction) == 0 && is_prefix(o.list, longest))
       first_read[o.transaction] = o.list;
-    if (o.write && first_read.count(o.transaction) != 0) updates[first_read[o.transaction]].insert(o.transaction);
+    if (o.write && first_read.count(o.transaction) != 0)
+      updates[first_read[o.transaction]].insert(o.transaction);
     touched.insert(o.transaction);
   }
   for (const auto& [list, group] : updates) {
@@ -127,7 +144,9 @@ void NaiveTransactions::list_edges(std::uint32_t key, const List& longest, bool 
   std::vector<std::pair<std::size_t, std::uint32_t>> versions;
   for (std::size_t i = 0; i < longest.size(); ++i) {
     const auto w = writer(key, longest[i]);
-    const bool first = static_cast<std::size_t>(std::find(longest.begin(), longest.end(), longest[i]) - longest.begin()) == i;
+    const bool first =
+        static_cast<std::size_t>(std::find(longest.begin(), longest.end(), longest[i]) -
+                                 longest.begin()) == i;
     if (w && effective(w->transaction) && first) versions.emplace_back(i, w->transaction);
   }
   std::set<std::uint32_t> unseen;
@@ -137,16 +156,19 @@ void NaiveTransactions::list_edges(std::uint32_t key, const List& longest, bool 
       unseen.insert(o.transaction);
     }
   }
-  for (std::size_t i = 1; i < versions.size(); ++i) graph_.add(versions[i - 1].second, versions[i].second, EdgeKind::ww);
+  for (std::size_t i = 1; i < versions.size(); ++i)
+    graph_.add(versions[i - 1].second, versions[i].second, EdgeKind::ww);
   for (const std::uint32_t u : unseen) {
     if (!versions.empty()) graph_.add(versions.back().second, u, EdgeKind::ww);
   }
   for (const Operation& o : operations_) {
     if (o.write || o.key != key || !ok(o.transaction)) continue;
     const auto last = o.list.empty() ? std::nullopt : writer(key, o.list.back());
-    if (last && effective(last->transaction)) graph_.add(last->transaction, o.transaction, EdgeKind::wr);
+    if (last && effective(last->transaction))
+      graph_.add(last->transaction, o.transaction, EdgeKind::wr);
     if (!is_prefix(o.list, longest) || (last && last->transaction == o.transaction)) continue;
-    const auto next = std::find_if(versions.begin(), versions.end(), [&](const auto& v) { return v.first >= o.list.size(); });
+    const auto next = std::find_if(versions.begin(), versions.end(),
+                                   [&](const auto& v) { return v.first >= o.list.size(); });
     if (next != versions.end()) {
       graph_.add(o.transaction, next->second, EdgeKind::rw);
     } else {
@@ -182,10 +204,12 @@ void NaiveTransactions::check_list_transaction(std::uint32_t t) {
     } else {
       const List& list = mine[i].list;
       internal = internal || list.size() < appended.size() ||
-                 !std::equal(appended.begin(), appended.end(), list.end() - static_cast<std::ptrdiff_t>(appended.size()));
+                 !std::equal(appended.begin(), appended.end(),
+                             list.end() - static_cast<std::ptrdiff_t>(appended.size()));
     }
     for (std::size_t j = i + 1; j < mine.size(); ++j) {
-      future = future || (mine[j].write && mine[j].key == mine[i].key && contains(mine[i].list, mine[j].value));
+      future = future || (mine[j].write && mine[j].key == mine[i].key &&
+                          contains(mine[i].list, mine[j].value));
     }
   }
   if (internal) count("internal");
@@ -232,7 +256,8 @@ void NaiveTransactions::check_register_transaction(std::uint32_t t) {
       break;
     }
     for (std::size_t j = i + 1; j < mine.size(); ++j) {
-      future = future || (mine[j].write && mine[j].key == mine[i].key && mine[j].value == mine[i].value);
+      future =
+          future || (mine[j].write && mine[j].key == mine[i].key && mine[j].value == mine[i].value);
     }
   }
   if (internal) count("internal");
@@ -273,9 +298,11 @@ void NaiveTransactions::register_edges(std::uint32_t key) {
     for (const std::uint32_t a : touched) {
       for (const std::uint32_t b : touched) {
         if (!ordered(a, b)) continue;
-        const bool between =
-            std::any_of(touched.begin(), touched.end(), [&](std::uint32_t c) { return ordered(a, c) && ordered(c, b); });
-        if (!between) precede(left.count(a) != 0 ? left[a] : read[a], read.count(b) != 0 ? read[b] : left[b]);
+        const bool between = std::any_of(touched.begin(), touched.end(), [&](std::uint32_t c) {
+          return ordered(a, c) && ordered(c, b);
+        });
+        if (!between)
+          precede(left.count(a) != 0 ? left[a] : read[a], read.count(b) != 0 ? read[b] : left[b]);
       }
     }
   };
@@ -284,7 +311,8 @@ void NaiveTransactions::register_edges(std::uint32_t key) {
       return before(a, b) && history_.transactions[a].process == history_.transactions[b].process;
     });
   }
-  if (options_.register_orders.linearizable_keys) follow([&](std::uint32_t a, std::uint32_t b) { return before(a, b); });
+  if (options_.register_orders.linearizable_keys)
+    follow([&](std::uint32_t a, std::uint32_t b) { return before(a, b); });
   if (forced_) {
     for (const auto& [a, b] : forced_writers(key)) precede(left[a], left[b]);
   }
@@ -301,7 +329,8 @@ void NaiveTransactions::register_edges(std::uint32_t key) {
       }
     }
   }
-  if (std::any_of(versions.begin(), versions.end(), [&](std::uint32_t v) { return closure.count({v, v}) != 0; })) {
+  if (std::any_of(versions.begin(), versions.end(),
+                  [&](std::uint32_t v) { return closure.count({v, v}) != 0; })) {
     count("cyclic-versions");
     order = initial;
   }
@@ -319,7 +348,8 @@ void NaiveTransactions::add_order() {
   for (const std::uint32_t a : effective_) {
     for (const std::uint32_t b : effective_) {
       if (!before(a, b)) continue;
-      if (history_.transactions[a].process == history_.transactions[b].process) graph_.add(a, b, EdgeKind::process);
+      if (history_.transactions[a].process == history_.transactions[b].process)
+        graph_.add(a, b, EdgeKind::process);
       if (history_.has_realtime) graph_.add(a, b, EdgeKind::realtime);
     }
   }

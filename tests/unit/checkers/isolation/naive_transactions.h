@@ -21,7 +21,8 @@ class NaiveTransactions {
  public:
   /// If `forced` is true, registers also get the version order that the level's visibility axiom
   /// forces.
-  NaiveTransactions(const TransactionHistory& history, const TransactionOptions& options, bool forced = false)
+  NaiveTransactions(const TransactionHistory& history, const TransactionOptions& options,
+                    bool forced = false)
       : history_(history), options_(options), forced_(forced) {
     collect();
     if (options.workload == Workload::list_append) {
@@ -40,7 +41,9 @@ class NaiveTransactions {
   std::optional<std::set<std::string>> visibility() const;
   /// Returns whether `reader` read a version that `writer` wrote. For lists, this includes a
   /// version to which the reader had already appended.
-  bool reads_from(std::uint32_t reader, std::uint32_t writer) const { return visible_sources(false)[writer][reader]; }
+  bool reads_from(std::uint32_t reader, std::uint32_t writer) const {
+    return visible_sources(false)[writer][reader];
+  }
   bool effective(std::uint32_t t) const { return effective_.count(t) != 0; }
   bool before(std::uint32_t a, std::uint32_t b) const {
     return history_.transactions[a].outcome == checkers::Outcome::ok &&
@@ -63,8 +66,12 @@ class NaiveTransactions {
     bool final;
   };
 
-  bool ok(std::uint32_t t) const { return history_.transactions[t].outcome == checkers::Outcome::ok; }
-  bool failed(std::uint32_t t) const { return history_.transactions[t].outcome == checkers::Outcome::fail; }
+  bool ok(std::uint32_t t) const {
+    return history_.transactions[t].outcome == checkers::Outcome::ok;
+  }
+  bool failed(std::uint32_t t) const {
+    return history_.transactions[t].outcome == checkers::Outcome::fail;
+  }
   void count(const std::string& name) { ++counts_[name]; }
   std::optional<Written> writer(std::uint32_t key, std::uint32_t value) const {
     const auto it = written_.find({key, value});

@@ -22,12 +22,14 @@ Relation closure(Relation relation) {
   return relation;
 }
 
-// Whether the transactions not in `placed` can follow in some order, each after all that must precede it.
+// Whether the transactions not in `placed` can follow in some order, each after all that must
+// precede it.
 bool some_order(const Relation& before, std::vector<bool>& placed, std::size_t count) {
   if (count == before.size()) return true;
   for (std::size_t next = 0; next < before.size(); ++next) {
     bool possible = !placed[next];
-    for (std::size_t a = 0; a < before.size(); ++a) possible = possible && (placed[a] || !before[a][next]);
+    for (std::size_t a = 0; a < before.size(); ++a)
+      possible = possible && (placed[a] || !before[a][next]);
     if (!possible) continue;
     placed[next] = true;
     if (some_order(before, placed, count + 1)) return true;
@@ -45,27 +47,33 @@ bool has_order(const Relation& before) {
 
 bool NaiveTransactions::session_order(std::uint32_t a, std::uint32_t b) const {
   const auto& transactions = history_.transactions;
-  if (transactions[a].process != transactions[b].process || !before(a, b) || !effective(b)) return false;
+  if (transactions[a].process != transactions[b].process || !before(a, b) || !effective(b))
+    return false;
   // A process that does two things at a time is no session.
   for (std::uint32_t x = 0; x < transactions.size(); ++x) {
     for (std::uint32_t y = x + 1; y < transactions.size(); ++y) {
-      if (transactions[x].process != transactions[a].process || transactions[y].process != transactions[a].process) continue;
+      if (transactions[x].process != transactions[a].process ||
+          transactions[y].process != transactions[a].process)
+        continue;
       if (ok(x) && effective(y) && !before(x, y)) return false;
     }
   }
   return true;
 }
 
-// The source of an ok read: a transaction, the initial state (one more than the last), or none if it is unknown. Of a list the
-// last element that is not the reader's own counts.
+// The source of an ok read: a transaction, the initial state (one more than the last), or none if
+// it is unknown. Of a list the last element that is not the reader's own counts.
 std::optional<std::uint32_t> NaiveTransactions::source_of(const Operation& read) const {
   const auto initial = static_cast<std::uint32_t>(history_.transactions.size());
   if (read.write || !ok(read.transaction)) return std::nullopt;
   const auto effective_writer = [&](const std::optional<Written>& w) {
-    return w && w->transaction != read.transaction && effective(w->transaction) ? std::optional(w->transaction) : std::nullopt;
+    return w && w->transaction != read.transaction && effective(w->transaction)
+               ? std::optional(w->transaction)
+               : std::nullopt;
   };
   if (options_.workload == Workload::rw_register) {
-    return Value(read.value) == nil ? std::optional(initial) : effective_writer(writer(read.key, read.value));
+    return Value(read.value) == nil ? std::optional(initial)
+                                    : effective_writer(writer(read.key, read.value));
   }
   for (auto element = read.list.rbegin(); element != read.list.rend(); ++element) {
     const auto w = writer(read.key, *element);
@@ -96,12 +104,14 @@ NaiveTransactions::Relation NaiveTransactions::with_versions(Relation relation) 
   const auto initial = static_cast<std::uint32_t>(history_.transactions.size());
   if (options_.workload == Workload::rw_register) return relation;
   for (std::uint32_t a = 0; a < initial; ++a) {
-    for (std::uint32_t b = 0; b < initial; ++b) relation[a][b] = relation[a][b] || graph_.has(a, b, EdgeKind::ww);
+    for (std::uint32_t b = 0; b < initial; ++b)
+      relation[a][b] = relation[a][b] || graph_.has(a, b, EdgeKind::ww);
   }
   return relation;
 }
 
-NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom, const Relation& before) const {
+NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom,
+                                                      const Relation& before) const {
   const std::size_t initial = history_.transactions.size();
   const Relation everything = closure(before);
   Relation result = with_versions(before);
@@ -121,15 +131,17 @@ NaiveTransactions::Relation NaiveTransactions::forced(const std::string& axiom, 
       if (axiom == "committed") visible = read_earlier;
       if (axiom == "atomic") visible = before[other][read.transaction];
       const bool is_visible_write = visible && writes && effective(other);
-      if (is_visible_write && other != *source && other != read.transaction) result[other][*source] = true;
+      if (is_visible_write && other != *source && other != read.transaction)
+        result[other][*source] = true;
     }
   }
   return result;
 }
 
-// Pairs of writers of `key`: a transaction saw the first, and read the second's version. Of a session the newest write that was
-// seen speaks for those before it.
-std::set<std::pair<std::uint32_t, std::uint32_t>> NaiveTransactions::forced_writers(std::uint32_t key) const {
+// Pairs of writers of `key`: a transaction saw the first, and read the second's version. Of a
+// session the newest write that was seen speaks for those before it.
+std::set<std::pair<std::uint32_t, std::uint32_t>> NaiveTransactions::forced_writers(
+    std::uint32_t key) const {
   const bool causal = proscribes(options_.level, "causal-cycle");
   const Relation sources = visible_sources(causal);
   const Relation seen = causal ? closure(sources) : sources;
@@ -140,11 +152,13 @@ std::set<std::pair<std::uint32_t, std::uint32_t>> NaiveTransactions::forced_writ
     if (read.key != key || !source || *source == initial) continue;
     std::set<std::uint32_t> writers;
     for (const Operation& o : operations_) {
-      const bool other = o.transaction != read.transaction && effective(o.transaction) && seen[o.transaction][read.transaction];
+      const bool other = o.transaction != read.transaction && effective(o.transaction) &&
+                         seen[o.transaction][read.transaction];
       if (o.write && o.key == key && other) writers.insert(o.transaction);
     }
     for (const std::uint32_t a : writers) {
-      const bool newest = !causal || std::none_of(writers.begin(), writers.end(), [&](auto b) { return session_order(a, b); });
+      const bool newest = !causal || std::none_of(writers.begin(), writers.end(),
+                                                  [&](auto b) { return session_order(a, b); });
       if (newest && a != *source) pairs.insert({a, *source});
     }
   }
@@ -159,8 +173,9 @@ std::optional<std::set<std::string>> NaiveTransactions::visibility() const {
   };
   using Names = std::set<std::string>;
   const auto atomic_in_sessions = [&] {
-    return proscribes(level, "read-atomic-cycle-process") && violates("atomic", true) ? Names{"read-atomic-cycle-process"}
-                                                                                      : Names{};
+    return proscribes(level, "read-atomic-cycle-process") && violates("atomic", true)
+               ? Names{"read-atomic-cycle-process"}
+               : Names{};
   };
   if (options_.workload == Workload::list_append) {
     if (proscribes(level, "G-single") || !proscribes(level, "read-atomic-cycle")) return Names{};
@@ -170,10 +185,13 @@ std::optional<std::set<std::string>> NaiveTransactions::visibility() const {
   }
   if (!proscribes(level, "read-committed-cycle")) return Names{};
   if (violates("committed", false)) return Names{"read-committed-cycle"};
-  if (proscribes(level, "read-atomic-cycle") && violates("atomic", false)) return Names{"read-atomic-cycle"};
-  if (proscribes(level, "causal-cycle")) return violates("causal", true) ? Names{"causal-cycle"} : Names{};
+  if (proscribes(level, "read-atomic-cycle") && violates("atomic", false))
+    return Names{"read-atomic-cycle"};
+  if (proscribes(level, "causal-cycle"))
+    return violates("causal", true) ? Names{"causal-cycle"} : Names{};
   const bool in_sessions = proscribes(level, "read-committed-cycle-process");
-  return in_sessions && violates("committed", true) ? Names{"read-committed-cycle-process"} : atomic_in_sessions();
+  return in_sessions && violates("committed", true) ? Names{"read-committed-cycle-process"}
+                                                    : atomic_in_sessions();
 }
 
 }  // namespace faultline::transactions

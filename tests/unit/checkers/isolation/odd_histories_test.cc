@@ -94,7 +94,8 @@ TEST_CASE("transactions: without a budget left the verdict is unknown") {
   CHECK(!verdict.verdict.reason.empty());
 }
 
-TEST_CASE("transactions: one transaction of 100,000 operations costs no more than many small ones") {
+TEST_CASE(
+    "transactions: one transaction of 100,000 operations costs no more than many small ones") {
   PlannedTransaction transaction;
   std::vector<std::uint32_t> values;
   for (std::uint32_t i = 1; i <= 100'000; ++i) {
@@ -110,7 +111,8 @@ TEST_CASE("transactions: one transaction of 100,000 operations costs no more tha
 }
 
 TEST_CASE("transactions: many readers of the last version before many writers make few edges") {
-  // 20,000 transactions read nothing and 20,000 append what is never read: 400 million pairs. One of them is on a cycle.
+  // 20,000 transactions read nothing and 20,000 append what is never read: 400 million pairs. One
+  // of them is on a cycle.
   PlannedHistory plan;
   const std::uint32_t many = 20'000;
   for (std::uint32_t i = 0; i < 2 * many; ++i) {
@@ -129,12 +131,14 @@ TEST_CASE("transactions: many readers of the last version before many writers ma
   CHECK(verdict.cycles[0].steps.size() == 2);
 }
 
-TEST_CASE("transactions: one component of 10,000 transactions yields its shortest cycle, and a page about it") {
+TEST_CASE(
+    "transactions: one component of 10,000 transactions yields its shortest cycle, and a page "
+    "about it") {
   const std::uint32_t count = 10'000;
   PlannedHistory plan;
   for (std::uint32_t i = 0; i < count; ++i) {
-    plan.transactions.push_back(
-        {.process = static_cast<std::int32_t>(i), .operations = {append(i, 1), list((i + 1) % count, {})}});
+    plan.transactions.push_back({.process = static_cast<std::int32_t>(i),
+                                 .operations = {append(i, 1), list((i + 1) % count, {})}});
     plan.events.push_back({i, false});
   }
   for (std::uint32_t i = 0; i < count; ++i) plan.events.push_back({i, true});
@@ -144,7 +148,8 @@ TEST_CASE("transactions: one component of 10,000 transactions yields its shortes
   CHECK(verdict.cycles[0].steps.size() == count);
   CHECK(to_text(verdict.verdict.findings[0].sentence).size() < 5000);
   CHECK(cycle_dot(build(plan), verdict.cycles[0]).size() < 20'000);
-  // A shortcut: transaction 9,000 misses the write of transaction 10 as well, which leaves a ring of 9,000 - 10 + 1.
+  // A shortcut: transaction 9,000 misses the write of transaction 10 as well, which leaves a ring
+  // of 9,000 - 10 + 1.
   plan.transactions[9000].operations.push_back(list(10, {}));
   verdict = check(plan);
   REQUIRE(verdict.cycles.size() == 1);
@@ -164,9 +169,11 @@ TEST_CASE("transactions: anything at all gets a verdict") {
         PlannedOperation operation;
         operation.function = static_cast<Function>(random.below(5));
         operation.key = static_cast<std::uint32_t>(random.below(2));
-        operation.value = random.chance({1, 6}) ? nothing : static_cast<std::uint32_t>(random.below(4));
+        operation.value =
+            random.chance({1, 6}) ? nothing : static_cast<std::uint32_t>(random.below(4));
         const std::uint64_t length = random.below(4);
-        for (std::uint64_t e = 0; e < length; ++e) operation.list.push_back(static_cast<std::uint32_t>(random.below(4)));
+        for (std::uint64_t e = 0; e < length; ++e)
+          operation.list.push_back(static_cast<std::uint32_t>(random.below(4)));
         transaction.operations.push_back(operation);
       }
       plan.add(transaction);

@@ -49,13 +49,15 @@ std::string fault_of(const Cycle& cycle, const SmallGraph& graph) {
     const CycleStep& step = cycle.steps[i];
     const auto kind = static_cast<EdgeKind>(step.dependency);
     if (!visited.insert(step.transaction).second) return "it visits a transaction twice";
-    if (!graph.has(step.transaction, cycle.steps[(i + 1) % cycle.steps.size()].transaction, kind)) return "an edge is not there";
+    if (!graph.has(step.transaction, cycle.steps[(i + 1) % cycle.steps.size()].transaction, kind))
+      return "an edge is not there";
     if (step.text.empty()) return "an edge has no proof";
     if (kind == EdgeKind::ww && step.newer == nil) return "an edge has no evidence";
     edges.push_back({step.transaction, kind});
   }
   const CycleClass cycle_class = classify(edges);
-  if (cycle_name(cycle_class.kind, cycle_class.order) != cycle.anomaly) return "it is not what it is called";
+  if (cycle_name(cycle_class.kind, cycle_class.order) != cycle.anomaly)
+    return "it is not what it is called";
   return {};
 }
 
@@ -67,30 +69,38 @@ std::string fault_of_visibility(const Cycle& cycle, const NaiveTransactions& nai
     const std::uint32_t next = cycle.steps[(i + 1) % cycle.steps.size()].transaction;
     if (step.text.empty()) return "an edge has no proof";
     if (step.transaction == initial_state || next == initial_state) continue;
-    if (step.dependency == Dependency::commit && (step.reader == step.transaction || step.reader == next))
+    if (step.dependency == Dependency::commit &&
+        (step.reader == step.transaction || step.reader == next))
       return "it reads its own";
-    if (step.dependency == Dependency::ww && !naive.graph().has(step.transaction, next, EdgeKind::ww))
+    if (step.dependency == Dependency::ww &&
+        !naive.graph().has(step.transaction, next, EdgeKind::ww))
       return "versions are not in that order";
-    if (step.dependency == Dependency::wr && !naive.reads_from(next, step.transaction)) return "nothing was read";
-    if (step.dependency == Dependency::rw || step.dependency == Dependency::realtime) return "an edge does not belong there";
+    if (step.dependency == Dependency::wr && !naive.reads_from(next, step.transaction))
+      return "nothing was read";
+    if (step.dependency == Dependency::rw || step.dependency == Dependency::realtime)
+      return "an edge does not belong there";
     forced = forced || step.dependency == Dependency::commit;
   }
-  return forced || cycle.steps.front().transaction == initial_state || cycle.steps.back().transaction == initial_state
+  return forced || cycle.steps.front().transaction == initial_state ||
+                 cycle.steps.back().transaction == initial_state
              ? std::string()
              : "no axiom is in it";
 }
 
 // Whether the checker asks what the level forces: of registers, where nothing else is wrong.
-bool learns(const TransactionOptions& options, const NaiveCounts& counts, const TransactionVerdict& verdict) {
+bool learns(const TransactionOptions& options, const NaiveCounts& counts,
+            const TransactionVerdict& verdict) {
   bool failure = false;
   for (const auto& [name, count] : counts) failure = failure || proscribes(options.level, name);
-  for (const auto& count : verdict.verdict.counts) failure = failure || is_visibility(count.anomaly);
-  return options.workload == Workload::rw_register && !failure && proscribes(options.level, "read-atomic-cycle") &&
-         proscribes(options.level, "G-single");
+  for (const auto& count : verdict.verdict.counts)
+    failure = failure || is_visibility(count.anomaly);
+  return options.workload == Workload::rw_register && !failure &&
+         proscribes(options.level, "read-atomic-cycle") && proscribes(options.level, "G-single");
 }
 
 // Empty, or how the checker differs from the definitions.
-std::string difference(const TransactionHistory& history, const TransactionOptions& options, NaiveCounts& met) {
+std::string difference(const TransactionHistory& history, const TransactionOptions& options,
+                       NaiveCounts& met) {
   const TransactionVerdict verdict = check_transactions(history, options);
   for (const auto& count : verdict.verdict.counts) met[count.anomaly] += count.count;
   const NaiveTransactions naive(history, options);
@@ -104,7 +114,8 @@ std::string difference(const TransactionHistory& history, const TransactionOptio
   const NaiveTransactions learned(history, options, true);
   const bool learns_more = learns(options, expected, verdict);
   if (learns_more) {
-    if (learned.counts().contains("cyclic-versions")) expected["cyclic-versions"] = learned.counts().at("cyclic-versions");
+    if (learned.counts().contains("cyclic-versions"))
+      expected["cyclic-versions"] = learned.counts().at("cyclic-versions");
     for (const auto& [name, lengths] : NaiveCycles(learned.graph()).find(strongest)) {
       if (!proscribes(options.level, name)) continue;
       expected[name] = lengths.size();
@@ -120,16 +131,19 @@ std::string difference(const TransactionHistory& history, const TransactionOptio
       if (!fault.empty()) return cycle.anomaly + ": " + fault;
       continue;
     }
-    const std::string fault = fault_of(cycle, learns_more && cycle.failure ? learned.graph() : naive.graph());
+    const std::string fault =
+        fault_of(cycle, learns_more && cycle.failure ? learned.graph() : naive.graph());
     if (!fault.empty()) return cycle.anomaly + ": " + fault;
-    if (cycles.at(cycle.anomaly).count(cycle.steps.size()) == 0) return cycle.anomaly + ": it is not as short as can be";
+    if (cycles.at(cycle.anomaly).count(cycle.steps.size()) == 0)
+      return cycle.anomaly + ": it is not as short as can be";
   }
   std::set<std::string> names;
   for (const auto& count : verdict.verdict.counts) {
     if (is_visibility(count.anomaly)) names.insert(count.anomaly);
   }
   const auto all = naive.visibility();
-  if (all && names != *all) return "of visibility found " + text(names) + "but there is " + text(*all);
+  if (all && names != *all)
+    return "of visibility found " + text(names) + "but there is " + text(*all);
   bool failure = false;
   for (const auto& [name, count] : expected) failure = failure || proscribes(options.level, name);
   const bool invalid = verdict.verdict.outcome == checkers::Verdict::Outcome::invalid;
@@ -137,7 +151,8 @@ std::string difference(const TransactionHistory& history, const TransactionOptio
   return {};
 }
 
-// The anomalies, all cycles among them, that a run of random histories has hardly met: it would have tested nothing about them.
+// The anomalies, all cycles among them, that a run of random histories has hardly met: it would
+// have tested nothing about them.
 std::string missing(const NaiveCounts& met, std::vector<std::string> names) {
   for (const OrderKind order : order_kinds) {
     for (const CycleKind kind : cycle_kinds) names.push_back(cycle_name(kind, order));
@@ -145,7 +160,8 @@ std::string missing(const NaiveCounts& met, std::vector<std::string> names) {
   std::string result;
   for (const std::string& name : names) {
     const auto it = met.find(name);
-    if (it == met.end() || it->second < 20) result += name + " " + std::to_string(it == met.end() ? 0 : it->second) + ", ";
+    if (it == met.end() || it->second < 20)
+      result += name + " " + std::to_string(it == met.end() ? 0 : it->second) + ", ";
   }
   return result;
 }
@@ -162,7 +178,9 @@ PlannedHistory any_history(RandomStream& random, Workload workload) {
   const std::vector<EdgeKind> shape = random_shape(random, length, 3, workload);
   const PlannedHistory cycle = planted_cycle(shape, workload, 0, 0);
   if (random.chance({1, 2})) return cycle;
-  return merged(random, random_history(random, {.workload = workload, .transactions_max = 3, .keys_max = 5}), cycle);
+  return merged(
+      random, random_history(random, {.workload = workload, .transactions_max = 3, .keys_max = 5}),
+      cycle);
 }
 
 TEST_CASE("transactions: lists are checked as the definitions say") {
@@ -175,12 +193,14 @@ TEST_CASE("transactions: lists are checked as the definitions say") {
     options.findings_per_anomaly = 2;
     const std::string what = difference(build(plan), options, met);
     if (!what.empty()) {
-      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": " << what << "\n"
+      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": "
+                      << what << "\n"
                       << to_text(plan));
     }
   }
-  CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "duplicate-elements", "incompatible-order",
-                      "dirty-update", "lost-update", "read-atomic-cycle", "read-atomic-cycle-process", "causal-cycle"}) == "");
+  CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "duplicate-elements",
+                      "incompatible-order", "dirty-update", "lost-update", "read-atomic-cycle",
+                      "read-atomic-cycle-process", "causal-cycle"}) == "");
 }
 
 TEST_CASE("transactions: registers are checked as the definitions say") {
@@ -197,16 +217,18 @@ TEST_CASE("transactions: registers are checked as the definitions say") {
     options.register_orders.writes_follow_reads = random.chance({1, 2});
     const std::string what = difference(build(plan), options, met);
     if (!what.empty()) {
-      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": " << what << "\n"
+      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": "
+                      << what << "\n"
                       << to_text(plan));
     }
   }
-  CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "lost-update", "cyclic-versions",
-                      "read-committed-cycle", "read-committed-cycle-process", "read-atomic-cycle", "read-atomic-cycle-process",
-                      "causal-cycle"}) == "");
+  CHECK(missing(met, {"internal", "future-read", "G1a", "G1b", "garbage-read", "lost-update",
+                      "cyclic-versions", "read-committed-cycle", "read-committed-cycle-process",
+                      "read-atomic-cycle", "read-atomic-cycle-process", "causal-cycle"}) == "");
 }
 
-// One transaction writes all keys, some write without having read, and some read, all at the same time.
+// One transaction writes all keys, some write without having read, and some read, all at the same
+// time.
 PlannedHistory blind_history(RandomStream& random) {
   const auto keys = static_cast<std::uint32_t>(random.between(2, 3));
   const auto writers = static_cast<std::uint32_t>(random.between(2, 4));
@@ -216,7 +238,8 @@ PlannedHistory blind_history(RandomStream& random) {
   const auto add = [&]() -> PlannedTransaction& {
     const auto number = static_cast<std::uint32_t>(plan.transactions.size());
     plan.events.push_back({number, false});
-    return plan.transactions.emplace_back(PlannedTransaction{.process = static_cast<std::int32_t>(number)});
+    return plan.transactions.emplace_back(
+        PlannedTransaction{.process = static_cast<std::int32_t>(number)});
   };
   PlannedTransaction& first = add();
   for (std::uint32_t key = 0; key < keys; ++key) first.operations.push_back(write(key, 1));
@@ -227,14 +250,17 @@ PlannedHistory blind_history(RandomStream& random) {
   for (std::uint32_t i = 0; i < readers; ++i) {
     PlannedTransaction& reader = add();
     for (std::uint32_t key = 0; key < keys; ++key) {
-      reader.operations.push_back(reg(key, static_cast<std::uint32_t>(random.between(1, values[key]))));
+      reader.operations.push_back(
+          reg(key, static_cast<std::uint32_t>(random.between(1, values[key]))));
     }
   }
   for (std::uint32_t t = 0; t < plan.transactions.size(); ++t) plan.events.push_back({t, true});
   return plan;
 }
 
-TEST_CASE("transactions: what visibility tells of the order of blind writes is what the definitions tell") {
+TEST_CASE(
+    "transactions: what visibility tells of the order of blind writes is what the definitions "
+    "tell") {
   RandomStream random = RandomSource(seed).stream("blind");
   NaiveCounts met;
   for (std::uint32_t i = 0; i < histories / 10; ++i) {
@@ -246,7 +272,8 @@ TEST_CASE("transactions: what visibility tells of the order of blind writes is w
     options.register_orders = orders_implied_by(options.level);
     const std::string what = difference(build(plan), options, met);
     if (!what.empty()) {
-      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": " << what << "\n"
+      FAIL("history " << i << " of seed " << seed << ", level " << to_string(options.level) << ": "
+                      << what << "\n"
                       << to_text(plan));
     }
   }

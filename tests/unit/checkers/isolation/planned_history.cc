@@ -54,8 +54,10 @@ std::string to_text(const PlannedHistory& plan) {
   for (std::uint32_t t = 0; t < history.transactions.size(); ++t) {
     const Transaction& transaction = history.transactions[t];
     text += "t" + std::to_string(t) + " [" + std::to_string(transaction.invoke_index) + ", " +
-            (transaction.completion_index == checkers::no_event ? "-" : std::to_string(transaction.completion_index)) + "] " +
-            describe(history, t) + "\n";
+            (transaction.completion_index == checkers::no_event
+                 ? "-"
+                 : std::to_string(transaction.completion_index)) +
+            "] " + describe(history, t) + "\n";
   }
   return text;
 }

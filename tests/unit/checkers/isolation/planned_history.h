@@ -1,4 +1,5 @@
-// Histories as plain values that tests can write down, generate and change, and that become a TransactionHistory at the end.
+// Histories as plain values that tests can write down, generate and change, and that become a
+// TransactionHistory at the end.
 #pragma once
 
 #include <cstdint>
@@ -46,12 +47,18 @@ TransactionHistory build(const PlannedHistory& plan);
 /// Formats the history for failure messages, with one line per event.
 std::string to_text(const PlannedHistory& plan);
 
-inline PlannedOperation append(std::uint32_t key, std::uint32_t value) { return {Function::append, key, value}; }
-inline PlannedOperation write(std::uint32_t key, std::uint32_t value) { return {Function::write, key, value}; }
+inline PlannedOperation append(std::uint32_t key, std::uint32_t value) {
+  return {Function::append, key, value};
+}
+inline PlannedOperation write(std::uint32_t key, std::uint32_t value) {
+  return {Function::write, key, value};
+}
 inline PlannedOperation list(std::uint32_t key, std::vector<std::uint32_t> values) {
   return {Function::read_list, key, 0, std::move(values)};
 }
-inline PlannedOperation reg(std::uint32_t key, std::uint32_t value) { return {Function::read_register, key, value}; }
+inline PlannedOperation reg(std::uint32_t key, std::uint32_t value) {
+  return {Function::read_register, key, value};
+}
 inline PlannedOperation unknown(std::uint32_t key) { return {Function::read_unknown, key}; }
 inline constexpr std::uint32_t nothing = nil.value();
 

@@ -9,7 +9,8 @@ namespace {
 
 bool is_order(EdgeKind kind) { return kind == EdgeKind::process || kind == EdgeKind::realtime; }
 
-// When each transaction begins and ends: at the beginning and at the end of all, unless an edge of order wants it otherwise.
+// When each transaction begins and ends: at the beginning and at the end of all, unless an edge of
+// order wants it otherwise.
 struct Times {
   std::uint32_t began = 0;
   std::uint32_t ended = 1000;
@@ -32,8 +33,8 @@ std::vector<Times> times_of(std::span<const EdgeKind> shape) {
 
 }  // namespace
 
-PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload, std::uint32_t first_key,
-                             std::int32_t first_process) {
+PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload,
+                             std::uint32_t first_key, std::int32_t first_process) {
   const bool lists = workload == Workload::list_append;
   const std::size_t count = shape.size();
   PlannedHistory plan;
@@ -65,7 +66,8 @@ PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload,
   while (is_order(shape[(first + count - 1) % count])) ++first;
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t at = (first + i) % count;
-    if (shape[at] == EdgeKind::process) plan.transactions[(at + 1) % count].process = plan.transactions[at].process;
+    if (shape[at] == EdgeKind::process)
+      plan.transactions[(at + 1) % count].process = plan.transactions[at].process;
   }
   const std::vector<Times> times = times_of(shape);
   std::vector<std::tuple<std::uint32_t, std::uint32_t, bool>> events;
@@ -80,7 +82,8 @@ PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload,
   return plan;
 }
 
-std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length, std::uint32_t orders_max, Workload workload) {
+std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length,
+                                   std::uint32_t orders_max, Workload workload) {
   std::vector<EdgeKind> shape;
   std::uint32_t orders = 0;
   for (std::uint32_t i = 0; i < length; ++i) {
@@ -93,17 +96,20 @@ std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length, s
   return shape;
 }
 
-PlannedHistory merged(RandomStream& random, const PlannedHistory& host, const PlannedHistory& guest) {
+PlannedHistory merged(RandomStream& random, const PlannedHistory& host,
+                      const PlannedHistory& guest) {
   PlannedHistory result;
   result.transactions = host.transactions;
-  result.transactions.insert(result.transactions.end(), guest.transactions.begin(), guest.transactions.end());
+  result.transactions.insert(result.transactions.end(), guest.transactions.begin(),
+                             guest.transactions.end());
   const auto moved = static_cast<std::uint32_t>(host.transactions.size());
   std::size_t h = 0;
   std::size_t g = 0;
   while (h < host.events.size() || g < guest.events.size()) {
     const bool from_host =
         g == guest.events.size() ||
-        (h < host.events.size() && random.below(host.events.size() - h + guest.events.size() - g) < host.events.size() - h);
+        (h < host.events.size() &&
+         random.below(host.events.size() - h + guest.events.size() - g) < host.events.size() - h);
     if (from_host) {
       result.events.push_back(host.events[h++]);
     } else {

@@ -15,14 +15,16 @@ namespace faultline::transactions {
 /// transactions overlap. An extra transaction makes the reads that reveal the version order.
 /// Registers have no ww edges here.
 /// Requires: there are at least two edges, and at least one is a data edge.
-PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload, std::uint32_t first_key,
-                             std::int32_t first_process);
+PlannedHistory planted_cycle(std::span<const EdgeKind> shape, Workload workload,
+                             std::uint32_t first_key, std::int32_t first_process);
 
 /// Returns a random shape of `length` edges, with at most `orders_max` process or realtime edges.
-std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length, std::uint32_t orders_max, Workload workload);
+std::vector<EdgeKind> random_shape(RandomStream& random, std::uint32_t length,
+                                   std::uint32_t orders_max, Workload workload);
 
 /// Interleaves the transactions of `host` and `guest`. Each history keeps the order of its own
 /// events.
-PlannedHistory merged(RandomStream& random, const PlannedHistory& host, const PlannedHistory& guest);
+PlannedHistory merged(RandomStream& random, const PlannedHistory& host,
+                      const PlannedHistory& guest);
 
 }  // namespace faultline::transactions

@@ -14,7 +14,8 @@ namespace {
 constexpr std::uint64_t planted_seed = 11;
 
 PlannedHistory valid_history(RandomStream& random, Workload workload) {
-  return random_history(random, {.workload = workload, .transactions_max = 40, .processes_max = 6, .valid = true});
+  return random_history(
+      random, {.workload = workload, .transactions_max = 40, .processes_max = 6, .valid = true});
 }
 
 std::vector<std::string> names_of(const TransactionVerdict& verdict) {
@@ -37,7 +38,8 @@ TEST_CASE("transactions: an execution one after another has no anomaly at any le
       TransactionOptions options = options_for(workload);
       options.register_orders = {true, true, true};
       const TransactionVerdict verdict = check_transactions(build(plan), options);
-      if (!verdict.verdict.counts.empty()) FAIL(to_text(verdict.verdict.findings.front().sentence) << "\n" << to_text(plan));
+      if (!verdict.verdict.counts.empty())
+        FAIL(to_text(verdict.verdict.findings.front().sentence) << "\n" << to_text(plan));
       REQUIRE(verdict.verdict.outcome == checkers::Verdict::Outcome::valid);
       REQUIRE(verdict.ruled_out.empty());
     }
@@ -51,7 +53,8 @@ TEST_CASE("transactions: a planted cycle is found and named") {
     const auto length = static_cast<std::uint32_t>(random.between(2, 7));
     const std::vector<EdgeKind> shape = random_shape(random, length, 1, workload);
     std::vector<CycleEdge> edges;
-    for (const EdgeKind kind : shape) edges.push_back({static_cast<std::uint32_t>(edges.size()), kind});
+    for (const EdgeKind kind : shape)
+      edges.push_back({static_cast<std::uint32_t>(edges.size()), kind});
     const CycleClass expected = classify(edges);
     const std::string name = cycle_name(expected.kind, expected.order);
     const PlannedHistory host = valid_history(random, workload);
@@ -61,14 +64,16 @@ TEST_CASE("transactions: a planted cycle is found and named") {
     const std::vector<std::string> names = names_of(verdict);
     REQUIRE(std::find(names.begin(), names.end(), name) != names.end());
     REQUIRE(verdict.verdict.outcome == checkers::Verdict::Outcome::invalid);
-    const auto found =
-        std::find_if(verdict.cycles.begin(), verdict.cycles.end(), [&](const Cycle& c) { return c.anomaly == name; });
+    const auto found = std::find_if(verdict.cycles.begin(), verdict.cycles.end(),
+                                    [&](const Cycle& c) { return c.anomaly == name; });
     REQUIRE(found != verdict.cycles.end());
     REQUIRE(found->steps.size() == shape.size());
-    // What ends before something that it follows drags its surroundings into cycles of real time. Data alone does not.
-    // (The axioms of visibility say about some of these cycles once more that they are.)
-    const auto others = std::count_if(verdict.cycles.begin(), verdict.cycles.end(),
-                                      [](const Cycle& cycle) { return cycle.anomaly.find("-cycle") == std::string::npos; });
+    // What ends before something that it follows drags its surroundings into cycles of real time.
+    // Data alone does not. (The axioms of visibility say about some of these cycles once more that
+    // they are.)
+    const auto others = std::count_if(
+        verdict.cycles.begin(), verdict.cycles.end(),
+        [](const Cycle& cycle) { return cycle.anomaly.find("-cycle") == std::string::npos; });
     if (expected.order == OrderKind::none) REQUIRE(others == 1);
   }
 }
@@ -92,18 +97,33 @@ const std::vector<Plant>& plants() {
       {"future-read", list_append, {{list(100, {1}), append(100, 1)}}},
       {"garbage-read", list_append, {{list(100, {5})}}},
       {"duplicate-elements", list_append, {{append(100, 1)}, {list(100, {1, 1})}}},
-      {"incompatible-order", list_append, {{append(100, 1)}, {append(100, 2)}, {list(100, {1, 2})}, {list(100, {2, 1})}}},
-      {"dirty-update", list_append, {{append(100, 1)}, {append(100, 2)}, {list(100, {1, 2})}}, failed},
-      {"lost-update", list_append, {{append(100, 1)}, {list(100, {1}), append(100, 2)}, {list(100, {1}), append(100, 3)}}},
+      {"incompatible-order",
+       list_append,
+       {{append(100, 1)}, {append(100, 2)}, {list(100, {1, 2})}, {list(100, {2, 1})}}},
+      {"dirty-update",
+       list_append,
+       {{append(100, 1)}, {append(100, 2)}, {list(100, {1, 2})}},
+       failed},
+      {"lost-update",
+       list_append,
+       {{append(100, 1)}, {list(100, {1}), append(100, 2)}, {list(100, {1}), append(100, 3)}}},
       {"G1a", rw_register, {{write(100, 1)}, {reg(100, 1)}}, failed},
       {"G1b", rw_register, {{write(100, 1), write(100, 2)}, {reg(100, 1)}}},
       {"internal", rw_register, {{write(100, 1), reg(100, nothing)}}},
       {"future-read", rw_register, {{reg(100, 1), write(100, 1)}}},
       {"garbage-read", rw_register, {{reg(100, 5)}}},
-      {"lost-update", rw_register, {{write(100, 1)}, {reg(100, 1), write(100, 2)}, {reg(100, 1), write(100, 3)}}},
-      {"read-committed-cycle", rw_register, {{write(100, 1)}, {reg(100, 1), write(100, 2)}, {reg(100, 2), reg(100, 1)}}},
-      {"read-atomic-cycle", rw_register, {{write(100, 1), write(101, 1)}, {reg(100, nothing), reg(101, 1)}}},
-      {"causal-cycle", rw_register, {{write(100, 1)}, {reg(100, 1), write(101, 1)}, {reg(101, 1), reg(100, nothing)}}},
+      {"lost-update",
+       rw_register,
+       {{write(100, 1)}, {reg(100, 1), write(100, 2)}, {reg(100, 1), write(100, 3)}}},
+      {"read-committed-cycle",
+       rw_register,
+       {{write(100, 1)}, {reg(100, 1), write(100, 2)}, {reg(100, 2), reg(100, 1)}}},
+      {"read-atomic-cycle",
+       rw_register,
+       {{write(100, 1), write(101, 1)}, {reg(100, nothing), reg(101, 1)}}},
+      {"causal-cycle",
+       rw_register,
+       {{write(100, 1)}, {reg(100, 1), write(101, 1)}, {reg(101, 1), reg(100, nothing)}}},
   };
   return all;
 }
@@ -114,13 +134,15 @@ TEST_CASE("transactions: every planted anomaly of single keys is found and named
     for (std::uint32_t i = 0; i < 100; ++i) {
       PlannedHistory guest;
       for (const auto& operations : plant.transactions) {
-        PlannedTransaction transaction{.process = 100 + static_cast<std::int32_t>(guest.transactions.size()),
-                                       .operations = operations};
+        PlannedTransaction transaction{
+            .process = 100 + static_cast<std::int32_t>(guest.transactions.size()),
+            .operations = operations};
         if (guest.transactions.empty()) transaction.outcome = plant.first;
         guest.add(transaction);
       }
       const PlannedHistory plan = merged(random, valid_history(random, plant.workload), guest);
-      const TransactionVerdict verdict = check_transactions(build(plan), options_for(plant.workload));
+      const TransactionVerdict verdict =
+          check_transactions(build(plan), options_for(plant.workload));
       INFO(plant.name << ", history " << i << " of seed " << planted_seed << "\n" << to_text(plan));
       REQUIRE(verdict.verdict.count(plant.name) == 1);
       REQUIRE(verdict.verdict.outcome == checkers::Verdict::Outcome::invalid);

@@ -13,7 +13,8 @@ using checkers::Outcome;
 
 class RandomHistory {
  public:
-  RandomHistory(RandomStream& random, const RandomPlan& options) : random_(random), options_(options) {}
+  RandomHistory(RandomStream& random, const RandomPlan& options)
+      : random_(random), options_(options) {}
 
   PlannedHistory run() {
     plan_operations();
@@ -30,7 +31,9 @@ class RandomHistory {
 
  private:
   bool lists() const { return options_.workload == Workload::list_append; }
-  std::uint32_t below(std::uint32_t bound) { return static_cast<std::uint32_t>(random_.below(bound)); }
+  std::uint32_t below(std::uint32_t bound) {
+    return static_cast<std::uint32_t>(random_.below(bound));
+  }
 
   void plan_operations() {
     const std::uint32_t count = 1 + below(options_.transactions_max);
@@ -51,9 +54,11 @@ class RandomHistory {
         const std::uint32_t key = below(keys);
         const bool write = random_.chance({1, 2});
         if (write) {
-          transaction.operations.push_back({lists() ? Function::append : Function::write, key, ++values[key]});
+          transaction.operations.push_back(
+              {lists() ? Function::append : Function::write, key, ++values[key]});
         } else if (transaction.outcome == Outcome::ok) {
-          transaction.operations.push_back({lists() ? Function::read_list : Function::read_register, key, nothing});
+          transaction.operations.push_back(
+              {lists() ? Function::read_list : Function::read_register, key, nothing});
         } else {
           transaction.operations.push_back(unknown(key));
         }
@@ -62,7 +67,8 @@ class RandomHistory {
     }
   }
 
-  // Begins transactions in order and ends the open ones at random; a process has one at a time, but for a few odd histories.
+  // Begins transactions in order and ends the open ones at random; a process has one at a time, but
+  // for a few odd histories.
   void plan_events() {
     const bool overlapping = !options_.valid && random_.chance({1, 50});
     std::vector<std::uint32_t> open;
@@ -81,7 +87,9 @@ class RandomHistory {
         if (!open.empty()) end(below(static_cast<std::uint32_t>(open.size())));
         continue;
       }
-      const auto same = [&](std::uint32_t t) { return plan_.transactions[t].process == plan_.transactions[next].process; };
+      const auto same = [&](std::uint32_t t) {
+        return plan_.transactions[t].process == plan_.transactions[next].process;
+      };
       const auto busy = std::find_if(open.begin(), open.end(), same);
       if (busy != open.end() && !overlapping) end(static_cast<std::size_t>(busy - open.begin()));
       plan_.events.push_back({next, false});
@@ -95,13 +103,16 @@ class RandomHistory {
     for (const std::uint32_t t : commits_) {
       PlannedTransaction& transaction = plan_.transactions[t];
       const bool takes_effect =
-          transaction.outcome == Outcome::ok || (transaction.outcome == Outcome::indefinite && random_.chance({1, 2}));
+          transaction.outcome == Outcome::ok ||
+          (transaction.outcome == Outcome::indefinite && random_.chance({1, 2}));
       auto after = store;
       for (PlannedOperation& operation : transaction.operations) {
         std::vector<std::uint32_t>& held = after[operation.key];
-        if (operation.function == Function::append || operation.function == Function::write) held.push_back(operation.value);
+        if (operation.function == Function::append || operation.function == Function::write)
+          held.push_back(operation.value);
         if (operation.function == Function::read_list) operation.list = held;
-        if (operation.function == Function::read_register) operation.value = held.empty() ? nothing : held.back();
+        if (operation.function == Function::read_register)
+          operation.value = held.empty() ? nothing : held.back();
       }
       if (takes_effect) store = std::move(after);
     }
@@ -114,10 +125,12 @@ class RandomHistory {
     std::vector<PlannedOperation*> reads;
     for (PlannedTransaction& transaction : plan_.transactions) {
       for (PlannedOperation& operation : transaction.operations) {
-        const bool write = operation.function == Function::append || operation.function == Function::write;
+        const bool write =
+            operation.function == Function::append || operation.function == Function::write;
         if (write && (transaction.outcome != Outcome::fail || random_.chance({1, 8})))
           orders[operation.key].push_back(operation.value);
-        if (operation.function == Function::read_list || operation.function == Function::read_register)
+        if (operation.function == Function::read_list ||
+            operation.function == Function::read_register)
           reads.push_back(&operation);
       }
     }
@@ -165,11 +178,14 @@ class RandomHistory {
   RandomStream& random_;
   const RandomPlan& options_;
   PlannedHistory plan_;
-  std::vector<std::uint32_t> commits_;  // transactions in the order in which they end or fall silent
+  // transactions in the order in which they end or fall silent
+  std::vector<std::uint32_t> commits_;
 };
 
 }  // namespace
 
-PlannedHistory random_history(RandomStream& random, const RandomPlan& options) { return RandomHistory(random, options).run(); }
+PlannedHistory random_history(RandomStream& random, const RandomPlan& options) {
+  return RandomHistory(random, options).run();
+}
 
 }  // namespace faultline::transactions

@@ -23,11 +23,13 @@ TEST_CASE("cycle: the prose proves each edge") {
   const TransactionVerdict verdict = check_transactions(history, {});
   REQUIRE(verdict.verdict.findings.size() == 1);
   CHECK(to_text(verdict.verdict.findings[0].sentence) ==
-        "Let T1 = op 1 {read(k0) -> [1] read(k1) -> []}, T2 = op 0 {append(k0, 1) append(k1, 1)}. T1 found nothing in k1, to "
-        "which T2 "
-        "appended 1 (rw: T1 before T2). T1 read k0 with 1 at its end, which T2 appended (wr: T2 before T1). That is a cycle.");
+        "Let T1 = op 1 {read(k0) -> [1] read(k1) -> []}, T2 = op 0 {append(k0, 1) append(k1, 1)}. "
+        "T1 found nothing in k1, to which T2 "
+        "appended 1 (rw: T1 before T2). T1 read k0 with 1 at its end, which T2 appended (wr: T2 "
+        "before T1). That is a cycle.");
   CHECK(verdict.verdict.findings[0].witness == std::vector<std::uint32_t>{1, 0});
-  CHECK(verdict.ruled_out == std::vector{ConsistencyLevel::snapshot_isolation, ConsistencyLevel::repeatable_read});
+  CHECK(verdict.ruled_out ==
+        std::vector{ConsistencyLevel::snapshot_isolation, ConsistencyLevel::repeatable_read});
 }
 
 TEST_CASE("cycle: the same for registers") {
@@ -43,22 +45,23 @@ TEST_CASE("cycle: the same for registers") {
   REQUIRE(verdict.cycles.size() == 2);
   CHECK(verdict.cycles[1].anomaly == "causal-cycle");
   CHECK(to_text(verdict.verdict.findings[0].sentence) ==
-        "Let T1 = op 3 {read(k0) -> 1}, T2 = op 1 {read(k0) -> 1 write(k0, 2)}, T3 = op 2 {read(k0) -> 2}. T1 read 1 from k0, "
-        "which T2 "
-        "replaced by 2 (rw: T1 before T2). T3 read 2 from k0, which T2 wrote (wr: T2 before T3). T3 ended before T1 began in the "
-        "same "
+        "Let T1 = op 3 {read(k0) -> 1}, T2 = op 1 {read(k0) -> 1 write(k0, 2)}, T3 = op 2 "
+        "{read(k0) -> 2}. T1 read 1 from k0, which T2 "
+        "replaced by 2 (rw: T1 before T2). T3 read 2 from k0, which T2 wrote (wr: T2 before T3). "
+        "T3 ended before T1 began in the same "
         "process 2 (process: T3 before T1). That is a cycle.");
 }
 
 TEST_CASE("cycle: JSON and Graphviz say the same") {
   const TransactionHistory history = build(half_seen());
   const Cycle cycle = check_transactions(history, {}).cycles.at(0);
-  CHECK(cycle_json(history, cycle) ==
-        R"({"anomaly":"G-single","failure":true,"steps":[{"op":1,"process":1,)"
-        R"("transaction":"op 1 {read(k0) -> [1] read(k1) -> []}",)"
-        R"("dependency":"rw","key":"k1","value":"nil","newer":"1","because":"T1 found nothing in k1, to which T2 appended 1"},)"
-        R"({"op":0,"process":0,"transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"wr","key":"k0","value":"1",)"
-        R"("because":"T1 read k0 with 1 at its end, which T2 appended"}]})");
+  CHECK(
+      cycle_json(history, cycle) ==
+      R"({"anomaly":"G-single","failure":true,"steps":[{"op":1,"process":1,)"
+      R"("transaction":"op 1 {read(k0) -> [1] read(k1) -> []}",)"
+      R"("dependency":"rw","key":"k1","value":"nil","newer":"1","because":"T1 found nothing in k1, to which T2 appended 1"},)"
+      R"({"op":0,"process":0,"transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"wr","key":"k0","value":"1",)"
+      R"("because":"T1 read k0 with 1 at its end, which T2 appended"}]})");
   const std::string dot = cycle_dot(history, cycle);
   CHECK(dot.find("T1 -> T2 [label=\"rw\"") != std::string::npos);
   CHECK(dot.find("T2 -> T1 [label=\"wr\"") != std::string::npos);
@@ -73,7 +76,9 @@ TEST_CASE("cycle: what is allowed is told, and is no failure") {
   CHECK(!verdict.cycles[0].failure);
 }
 
-TEST_CASE("cycle: half of a transaction of lists is seen at no level with atomic visibility, and the cycle says so") {
+TEST_CASE(
+    "cycle: half of a transaction of lists is seen at no level with atomic visibility, and the "
+    "cycle says so") {
   const TransactionHistory history = build(half_seen());
   TransactionOptions options;
   options.level = ConsistencyLevel::read_committed;
@@ -86,21 +91,25 @@ TEST_CASE("cycle: half of a transaction of lists is seen at no level with atomic
   CHECK(cycle.anomaly == "read-atomic-cycle");
   CHECK(cycle.failure);
   REQUIRE(cycle.steps.size() == 2);
-  CHECK(cycle_json(history, cycle) ==
-        R"({"anomaly":"read-atomic-cycle","failure":true,"steps":[{"op":0,"process":0,)"
-        R"("transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"commit","key":"k1","reader":1,)"
-        R"("because":"T1 must commit before the initial state: op 1 {read(k0) -> [1] read(k1) -> []} could see T1 )"
-        R"(and read k1, which both wrote, from the initial state"},)"
-        R"({"op":null,"process":null,"transaction":"the initial state","dependency":"wr",)"
-        R"("because":"the initial state precedes T1"}]})");
+  CHECK(
+      cycle_json(history, cycle) ==
+      R"({"anomaly":"read-atomic-cycle","failure":true,"steps":[{"op":0,"process":0,)"
+      R"("transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"commit","key":"k1","reader":1,)"
+      R"("because":"T1 must commit before the initial state: op 1 {read(k0) -> [1] read(k1) -> []} could see T1 )"
+      R"(and read k1, which both wrote, from the initial state"},)"
+      R"({"op":null,"process":null,"transaction":"the initial state","dependency":"wr",)"
+      R"("because":"the initial state precedes T1"}]})");
   CHECK(cycle_dot(history, cycle).find("the initial state") != std::string::npos);
 }
 
-TEST_CASE("budget: a check whose time is over says so, wherever it is, until there is time enough for the verdict") {
+TEST_CASE(
+    "budget: a check whose time is over says so, wherever it is, until there is time enough for "
+    "the verdict") {
   const TransactionHistory history = build(half_seen());
   std::set<std::string> reasons;
   checkers::Verdict::Outcome outcome = checkers::Verdict::Outcome::unknown;
-  for (int questions = 0; questions < 100 && outcome == checkers::Verdict::Outcome::unknown; ++questions) {
+  for (int questions = 0; questions < 100 && outcome == checkers::Verdict::Outcome::unknown;
+       ++questions) {
     int asked = 0;
     TransactionOptions options;
     options.level = ConsistencyLevel::causal;

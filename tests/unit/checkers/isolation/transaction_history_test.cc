@@ -33,7 +33,8 @@ TEST_CASE("transaction history: micro-operations belong to the transaction that 
   CHECK(history.operations_of(1)[0].value() == Value(7));
   CHECK(history.key_name(history.operations_of(1)[1].key()) == "x");
   CHECK(std::vector<std::uint32_t>(history.list_of(history.operations_of(1)[1]).begin(),
-                                   history.list_of(history.operations_of(1)[1]).end()) == std::vector<std::uint32_t>{1, 2});
+                                   history.list_of(history.operations_of(1)[1]).end()) ==
+        std::vector<std::uint32_t>{1, 2});
   REQUIRE(history.operations_of(0).size() == 1);
   CHECK(history.operations_of(0)[0].function() == Function::append);
 }

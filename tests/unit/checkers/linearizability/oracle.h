@@ -24,7 +24,8 @@ typename M::State start_of(const M& model, const typename M::Input& input) {
 template <Model M>
 class Oracle {
  public:
-  Oracle(const M& model, std::span<const OperationOf<M>> operations) : model_(model), operations_(operations) {}
+  Oracle(const M& model, std::span<const OperationOf<M>> operations)
+      : model_(model), operations_(operations) {}
 
   /// Checks each object separately, because linearizability is a local property (Herlihy and Wing
   /// 1990).
@@ -46,7 +47,8 @@ class Oracle {
     std::uint32_t members = 0;
     if constexpr (Partitioned<M>) {
       for (std::uint32_t i = 0; i < operations_.size(); ++i) {
-        if (model_.partition(operations_[i].input) == model_.partition(operations_[example].input)) members |= 1u << i;
+        if (model_.partition(operations_[i].input) == model_.partition(operations_[example].input))
+          members |= 1u << i;
       }
     }
     return members;
@@ -55,13 +57,15 @@ class Oracle {
   bool explore(std::uint32_t placed, const typename M::State& state) const {
     std::uint32_t left = no_event;  // the earliest completion of what must still happen
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
-      if ((placed >> i & 1) == 0 && operations_[i].ok()) left = std::min(left, operations_[i].completion_index);
+      if ((placed >> i & 1) == 0 && operations_[i].ok())
+        left = std::min(left, operations_[i].completion_index);
     }
     if (left == no_event) return true;
     for (std::uint32_t i = 0; i < operations_.size(); ++i) {
       const OperationOf<M>& operation = operations_[i];
       if ((placed >> i & 1) != 0 || operation.invoke_index > left) continue;
-      const auto next = model_.apply(state, operation.input, operation.ok() ? &operation.output : nullptr);
+      const auto next =
+          model_.apply(state, operation.input, operation.ok() ? &operation.output : nullptr);
       if (next && explore(placed | 1u << i, *next)) return true;
     }
     return false;
@@ -74,7 +78,8 @@ class Oracle {
 /// Returns whether the indices in `order` are a linearization of each object. The order must
 /// respect real time, contain every operation that must happen, and agree with the model.
 template <Model M>
-bool explains(const M& model, std::span<const OperationOf<M>> operations, std::span<const std::uint32_t> order) {
+bool explains(const M& model, std::span<const OperationOf<M>> operations,
+              std::span<const std::uint32_t> order) {
   struct Object {
     std::uint32_t latest = 0;  // invocation of what is placed
     typename M::State state;
@@ -89,10 +94,12 @@ bool explains(const M& model, std::span<const OperationOf<M>> operations, std::s
     placed |= 1u << i;
     std::uint64_t group = groups[i];
     if constexpr (Partitioned<M>) group = model.partition(operation.input);
-    Object& object = objects.try_emplace(group, Object{0, start_of(model, operation.input)}).first->second;
+    Object& object =
+        objects.try_emplace(group, Object{0, start_of(model, operation.input)}).first->second;
     if (operation.ok() && operation.completion_index < object.latest) return false;
     object.latest = std::max(object.latest, operation.invoke_index);
-    const auto next = model.apply(object.state, operation.input, operation.ok() ? &operation.output : nullptr);
+    const auto next =
+        model.apply(object.state, operation.input, operation.ok() ? &operation.output : nullptr);
     if (!next) return false;
     object.state = *next;
   }

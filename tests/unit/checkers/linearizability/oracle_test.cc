@@ -16,7 +16,8 @@ constexpr int histories = 200'000;
 // Compares the checker with the oracle on random histories. Counts the valid and invalid histories,
 // to ensure that both occur.
 template <class Samples>
-void compare(const Samples& samples, const typename Samples::Model& model, std::string_view name, int count = histories) {
+void compare(const Samples& samples, const typename Samples::Model& model, std::string_view name,
+             int count = histories) {
   using M = typename Samples::Model;
   RandomStream random = RandomSource(seed).stream(name);
   std::vector<OperationOf<M>> operations;
@@ -30,19 +31,22 @@ void compare(const Samples& samples, const typename Samples::Model& model, std::
     const std::span<const OperationOf<M>> all(operations);
     const bool expected = Oracle<M>(model, all).linearizable();
     valid += expected ? 1 : 0;
-    const auto outcome = expected ? checkers::Verdict::Outcome::valid : checkers::Verdict::Outcome::invalid;
+    const auto outcome =
+        expected ? checkers::Verdict::Outcome::valid : checkers::Verdict::Outcome::invalid;
     const Result decided = check(model, all, i % 4 == 0 ? with_witness : without_witness);
     const Result searched = has_shortcuts ? check_model(model, all, with_search) : decided;
     const bool agree = searched.outcome == outcome && decided.outcome == outcome;
     const bool explained = !expected || explains(model, all, searched.linearization);
     std::vector<OperationOf<M>> witness;
-    for (const WitnessOperation& operation : decided.witness) witness.push_back(operations[operation.index]);
+    for (const WitnessOperation& operation : decided.witness)
+      witness.push_back(operations[operation.index]);
     const bool witnessed = expected || !Oracle<M>(model, witness).linearizable();
     if (agree && explained && witnessed) continue;
     for (const auto& operation : operations) {
-      UNSCOPED_INFO("events " << operation.invoke_index << " to " << operation.completion_index << ": "
-                              << to_text(checkers::Sentence(
-                                     model.describe(operation.input, operation.ok() ? &operation.output : nullptr))));
+      UNSCOPED_INFO(
+          "events " << operation.invoke_index << " to " << operation.completion_index << ": "
+                    << to_text(checkers::Sentence(model.describe(
+                           operation.input, operation.ok() ? &operation.output : nullptr))));
     }
     UNSCOPED_INFO("seed " << seed << ", stream " << name << ", history " << i);
     REQUIRE(to_string(searched.outcome) == to_string(outcome));
@@ -64,24 +68,28 @@ TEST_CASE("linearizability: registers without compare-and-set are checked as the
   compare(RegisterSamples{.cas = false, .distinct = true}, Register{}, "register, distinct values");
 }
 
-TEST_CASE("linearizability: registers that are accessed together are checked as the definition says") {
+TEST_CASE(
+    "linearizability: registers that are accessed together are checked as the definition says") {
   compare(MultiRegisterSamples{}, MultiRegister{}, "multi-register");
 }
 
-TEST_CASE("linearizability: key-value stores are checked as the definition says") { compare(KvSamples{}, Kv{}, "kv"); }
+TEST_CASE("linearizability: key-value stores are checked as the definition says") {
+  compare(KvSamples{}, Kv{}, "kv");
+}
 
 TEST_CASE("linearizability: objects that do not start empty are checked as the definition says") {
   compare(RegisterSamples{.initial = 0}, Register{{.of_all = 0}}, "cas register from 0");
-  compare(RegisterSamples{.cas = false, .distinct = true, .initial = 4}, Register{{.of_all = nil, .by_key = {{0, 4}}}},
-          "register from 4");
-  compare(MultiRegisterSamples{{0, 1, nil}}, MultiRegister{{.of_all = 0, .by_key = {{1, 1}, {2, nil}}}},
-          "multi-register from values");
+  compare(RegisterSamples{.cas = false, .distinct = true, .initial = 4},
+          Register{{.of_all = nil, .by_key = {{0, 4}}}}, "register from 4");
+  compare(MultiRegisterSamples{{0, 1, nil}},
+          MultiRegister{{.of_all = 0, .by_key = {{1, 1}, {2, nil}}}}, "multi-register from values");
   compare(KvSamples{{"a", "ab"}}, Kv{{.of_all = "a", .by_key = {{1, "ab"}}}}, "kv from texts");
 }
 
 TEST_CASE("linearizability: mutexes are checked as the definition says") {
   compare(MutexSamples{.check_owner = false}, Mutex{}, "mutex", histories / 2);
-  compare(MutexSamples{.check_owner = true}, Mutex{.check_owner = true}, "mutex with owners", histories / 2);
+  compare(MutexSamples{.check_owner = true}, Mutex{.check_owner = true}, "mutex with owners",
+          histories / 2);
 }
 
 TEST_CASE("linearizability: sets are checked as the definition says") {
@@ -105,7 +113,9 @@ TEST_CASE("linearizability: logs are checked as the definition says") {
   compare(LogSamples{.offsets = false, .distinct = true}, Log{}, "log that is read whole");
 }
 
-TEST_CASE("linearizability: trees of znodes are checked as the definition says") { compare(ZnodeSamples{}, Znodes{}, "znodes"); }
+TEST_CASE("linearizability: trees of znodes are checked as the definition says") {
+  compare(ZnodeSamples{}, Znodes{}, "znodes");
+}
 
 }  // namespace
 }  // namespace faultline::linearizability

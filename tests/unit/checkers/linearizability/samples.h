@@ -17,7 +17,8 @@ namespace faultline::linearizability {
 /// Generates `count` operations with random, partly overlapping intervals. Some are indefinite.
 /// Inputs and outputs are left empty.
 template <class Op>
-void sample_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent, std::vector<Op>& operations) {
+void sample_intervals(RandomStream& random, std::size_t count, std::uint64_t indefinite_percent,
+                      std::vector<Op>& operations) {
   struct Event {
     std::uint64_t time;
     std::uint32_t operation;
@@ -33,7 +34,8 @@ void sample_intervals(RandomStream& random, std::size_t count, std::uint64_t ind
     events[2 * i + 1] = {end, i, true};
     operations[i].process = static_cast<std::int32_t>(i);
     operations[i].source = i;
-    operations[i].outcome = random.below(100) < indefinite_percent ? Outcome::indefinite : Outcome::ok;
+    operations[i].outcome =
+        random.below(100) < indefinite_percent ? Outcome::indefinite : Outcome::ok;
   }
   const auto used = events.begin() + static_cast<std::ptrdiff_t>(2 * count);
   std::sort(events.begin(), used, [](const Event& a, const Event& b) {
@@ -48,8 +50,9 @@ void sample_intervals(RandomStream& random, std::size_t count, std::uint64_t ind
 
 /// Generates a history of the kind that `Samples` describes, using only `random`.
 template <class Samples>
-void sample_history(const Samples& samples, RandomStream& random, std::vector<OperationOf<typename Samples::Model>>& operations,
-                  std::size_t least = 3) {
+void sample_history(const Samples& samples, RandomStream& random,
+                    std::vector<OperationOf<typename Samples::Model>>& operations,
+                    std::size_t least = 3) {
   const std::size_t count = least + random.below(4);
   const std::uint64_t indefinite_percent = random.below(3) * 20;
   sample_intervals(random, count, indefinite_percent, operations);
@@ -95,13 +98,15 @@ struct RegisterSamples {
     RegisterOutput output;
     if (input.kind == RegisterInput::Kind::read) output.value = server;
     if (input.kind == RegisterInput::Kind::cas) output.succeeded = server == input.expected;
-    const bool writes = input.kind == RegisterInput::Kind::write || (input.kind == RegisterInput::Kind::cas && output.succeeded);
+    const bool writes = input.kind == RegisterInput::Kind::write ||
+                        (input.kind == RegisterInput::Kind::cas && output.succeeded);
     if (writes) server = input.value;
     return output;
   }
   void spoil(RandomStream& random, const RegisterInput& input, RegisterOutput& output) const {
     if (input.kind == RegisterInput::Kind::cas) output.succeeded = !output.succeeded;
-    if (input.kind == RegisterInput::Kind::read) output.value = static_cast<Value>(random.below(distinct ? 6 : 3));
+    if (input.kind == RegisterInput::Kind::read)
+      output.value = static_cast<Value>(random.below(distinct ? 6 : 3));
   }
 };
 
@@ -131,7 +136,8 @@ struct MultiRegisterSamples {
     }
     return output;
   }
-  void spoil(RandomStream& random, const MultiRegisterInput& input, MultiRegisterOutput& output) const {
+  void spoil(RandomStream& random, const MultiRegisterInput& input,
+             MultiRegisterOutput& output) const {
     output.values.resize(input.accesses.size());
     output.values[random.below(output.values.size())] = static_cast<Value>(random.below(2));
   }
@@ -183,7 +189,9 @@ struct MutexSamples {
     if (granted) server = -1;
     return {granted};
   }
-  void spoil(RandomStream&, const MutexInput&, MutexOutput& output) const { output.granted = !output.granted; }
+  void spoil(RandomStream&, const MutexInput&, MutexOutput& output) const {
+    output.granted = !output.granted;
+  }
 };
 
 struct SetSamples {
@@ -283,7 +291,8 @@ struct LogSamples {
       server.push_back(input.value);
       return output;
     }
-    for (auto i = static_cast<std::size_t>(input.from); i < server.size(); ++i) output.values.push_back(server[i]);
+    for (auto i = static_cast<std::size_t>(input.from); i < server.size(); ++i)
+      output.values.push_back(server[i]);
     return output;
   }
   void spoil(RandomStream& random, const LogInput& input, LogOutput& output) const {
@@ -316,8 +325,10 @@ struct ZnodeSamples {
     input.path = random.below(3) == 0 ? "/a/b" : "/a";
     const auto data = static_cast<Value>(random.below(2));
     const auto version = static_cast<std::int32_t>(random.below(3)) - 1;
-    if (input.kind == ZnodeInput::Kind::create || input.kind == ZnodeInput::Kind::set) input.data = data;
-    if (input.kind == ZnodeInput::Kind::remove || input.kind == ZnodeInput::Kind::set) input.version = version;
+    if (input.kind == ZnodeInput::Kind::create || input.kind == ZnodeInput::Kind::set)
+      input.data = data;
+    if (input.kind == ZnodeInput::Kind::remove || input.kind == ZnodeInput::Kind::set)
+      input.version = version;
     return input;
   }
   ZnodeOutput respond(std::array<Node, 2>& server, const ZnodeInput& input) const {
@@ -333,7 +344,8 @@ struct ZnodeSamples {
     }
     if (!node.there) return {.error = Error::no_node};
     const bool asks = input.kind == Kind::set || input.kind == Kind::remove;
-    if (asks && input.version >= 0 && input.version != node.version) return {.error = Error::bad_version};
+    if (asks && input.version >= 0 && input.version != node.version)
+      return {.error = Error::bad_version};
     if (input.kind == Kind::remove) {
       if (!child && server[1].there) return {.error = Error::not_empty};
       node.there = false;

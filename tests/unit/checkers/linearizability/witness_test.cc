@@ -12,9 +12,11 @@
 namespace faultline::linearizability {
 namespace {
 
-// Of valid histories: whatever a rule of the witness takes away, the rest is valid. (Of invalid ones there is nothing to prove.)
+// Of valid histories: whatever a rule of the witness takes away, the rest is valid. (Of invalid
+// ones there is nothing to prove.)
 template <class Samples>
-void settles_soundly(const Samples& samples, const typename Samples::Model& model, std::string_view name) {
+void settles_soundly(const Samples& samples, const typename Samples::Model& model,
+                     std::string_view name) {
   using M = typename Samples::Model;
   constexpr int histories = 40'000;
   RandomStream random = RandomSource(7).stream(name);
@@ -24,7 +26,9 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
     sample_history(samples, random, operations);
     if constexpr (Partitioned<M>) {  // a witness is of one object
       const auto object = model.partition(operations.front().input);
-      std::erase_if(operations, [&](const OperationOf<M>& operation) { return model.partition(operation.input) != object; });
+      std::erase_if(operations, [&](const OperationOf<M>& operation) {
+        return model.partition(operation.input) != object;
+      });
     }
     if (!Oracle<M>(model, operations).linearizable()) continue;
     std::vector<ShrinkItem> items;
@@ -32,7 +36,8 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
     bool separable = true;
     for (std::uint32_t i = 0; i < operations.size(); ++i) {
       const OperationOf<M>& operation = operations[i];
-      ShrinkItem item{.item = {i, operation.invoke_index, operation.ok() ? operation.completion_index : no_event}};
+      ShrinkItem item{.item = {i, operation.invoke_index,
+                               operation.ok() ? operation.completion_index : no_event}};
       item.observes = model.observes(operation.input, operation.ok() ? &operation.output : nullptr);
       item.settles = operation.ok() && model.settles(operation);
       item.always_possible = model.always_possible(operation);
@@ -45,10 +50,13 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
       items.push_back(item);
     }
     if (!separable) continue;
-    std::sort(items.begin(), items.end(), [](const ShrinkItem& a, const ShrinkItem& b) { return a.item.invoke < b.item.invoke; });
+    std::sort(items.begin(), items.end(), [](const ShrinkItem& a, const ShrinkItem& b) {
+      return a.item.invoke < b.item.invoke;
+    });
     for (auto& [value, index] : touched) {
       index = static_cast<std::uint32_t>(
-          std::find_if(items.begin(), items.end(), [&](const ShrinkItem& item) { return item.item.index == index; }) -
+          std::find_if(items.begin(), items.end(),
+                       [&](const ShrinkItem& item) { return item.item.index == index; }) -
           items.begin());
     }
     assign_components(items, touched);
@@ -61,9 +69,10 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
       for (const ShrinkItem& item : *kept) rest.push_back(operations[item.item.index]);
       if (Oracle<M>(model, rest).linearizable()) continue;
       for (const auto& operation : operations) {
-        UNSCOPED_INFO("events " << operation.invoke_index << " to " << operation.completion_index << ": "
-                                << to_text(checkers::Sentence(
-                                       model.describe(operation.input, operation.ok() ? &operation.output : nullptr))));
+        UNSCOPED_INFO(
+            "events " << operation.invoke_index << " to " << operation.completion_index << ": "
+                      << to_text(checkers::Sentence(model.describe(
+                             operation.input, operation.ok() ? &operation.output : nullptr))));
       }
       UNSCOPED_INFO("history " << n << ", settled by operation " << items[at].item.index);
       REQUIRE(false);
@@ -73,16 +82,20 @@ void settles_soundly(const Samples& samples, const typename Samples::Model& mode
   CHECK(cuts > histories / 20);
 }
 
-TEST_CASE("witness: what is before an operation that settles the state takes no proof away from a kv") {
+TEST_CASE(
+    "witness: what is before an operation that settles the state takes no proof away from a kv") {
   settles_soundly(KvSamples{}, Kv{}, "kv");
 }
 
-TEST_CASE("witness: what is before an operation that settles the state takes no proof away from a set") {
+TEST_CASE(
+    "witness: what is before an operation that settles the state takes no proof away from a set") {
   settles_soundly(SetSamples{}, Set{}, "set");
   settles_soundly(SetSamples{.reads = false}, Set{}, "set without reads");
 }
 
-TEST_CASE("witness: what is before an operation that settles the state takes no proof away from a tree of znodes") {
+TEST_CASE(
+    "witness: what is before an operation that settles the state takes no proof away from a tree "
+    "of znodes") {
   settles_soundly(ZnodeSamples{}, Znodes{}, "znodes");
 }
 
@@ -125,7 +138,8 @@ TEST_CASE("witness: of a thousand operations on a kv those since the last put ar
 TEST_CASE("witness: of a set that is read whole, no element shows its past") {
   using Kind = SetInput::Kind;
   std::vector<SetOperation> history;
-  for (Value i = 0; i < 300; ++i) follow(history, {.kind = i % 2 == 0 ? Kind::add : Kind::remove, .element = i % 6 / 2});
+  for (Value i = 0; i < 300; ++i)
+    follow(history, {.kind = i % 2 == 0 ? Kind::add : Kind::remove, .element = i % 6 / 2});
   follow(history, {.kind = Kind::add, .element = 1});
   follow(history, {.kind = Kind::read}, {.elements = {2}});
   const Result result = check(Set{}, history);
@@ -141,10 +155,12 @@ TEST_CASE("witness: of a tree of znodes only the node that is wrong is shown, si
   for (int i = 0; i < 700; ++i) {
     const int round = i / 7 % 3;
     if (round == 0) follow(history, {.kind = Kind::create, .path = node(i), .data = i});
-    if (round == 1) follow(history, {.kind = Kind::set, .path = node(i), .data = i}, {.version = 1});
+    if (round == 1)
+      follow(history, {.kind = Kind::set, .path = node(i), .data = i}, {.version = 1});
     if (round == 2) follow(history, {.kind = Kind::remove, .path = node(i)});
   }
-  follow(history, {.kind = Kind::children, .path = "/"}, {.names = {"n0", "n1", "n2", "n3", "n4", "n5", "n6"}});
+  follow(history, {.kind = Kind::children, .path = "/"},
+         {.names = {"n0", "n1", "n2", "n3", "n4", "n5", "n6"}});
   follow(history, {.kind = Kind::get, .path = "/n3"}, {.data = 696, .version = 4});
   const Result result = check(Znodes{}, history);
   REQUIRE(result.outcome == checkers::Verdict::Outcome::invalid);

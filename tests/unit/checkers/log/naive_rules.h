@@ -25,7 +25,8 @@ using checkers::RecordAttributes;
 
 class NaiveRules {
  public:
-  NaiveRules(const LogHistory& history, const LogPromises& promises) : history_(history), promises_(promises) {}
+  NaiveRules(const LogHistory& history, const LogPromises& promises)
+      : history_(history), promises_(promises) {}
 
   std::map<std::string, std::uint64_t> counts() {
     collect();
@@ -46,18 +47,26 @@ class NaiveRules {
   }
 
  private:
-  using Key = std::pair<std::uint32_t, std::int64_t>;  // partition and value, or partition and offset
+  /// partition and value, or partition and offset
+  using Key = std::pair<std::uint32_t, std::int64_t>;
   using Op = const LogOperation*;
 
-  void count(std::string_view name, bool happened) { counts_[std::string(name)] += happened ? 1 : 0; }
+  void count(std::string_view name, bool happened) {
+    counts_[std::string(name)] += happened ? 1 : 0;
+  }
   static bool ok(const LogOperation& operation) { return operation.outcome == Outcome::ok; }
-  static bool before(const LogOperation& a, const LogOperation& b) { return a.completion_index < b.invoke_index; }
-  const checkers::OperationDetails& details(const LogOperation& operation) const { return history_.details_of(operation); }
+  static bool before(const LogOperation& a, const LogOperation& b) {
+    return a.completion_index < b.invoke_index;
+  }
+  const checkers::OperationDetails& details(const LogOperation& operation) const {
+    return history_.details_of(operation);
+  }
   static Key key_of(const LogRecord& record) { return {record.partition.value(), record.value}; }
 
   void collect() {
     for (const LogOperation& operation : history_.operations) {
-      for (const LogRecord& record : history_.sent_by(operation)) writer_[key_of(record)] = &operation;
+      for (const LogRecord& record : history_.sent_by(operation))
+        writer_[key_of(record)] = &operation;
       for (const LogRecord& record : history_.polled_by(operation)) {
         if (ok(operation)) readers_[key_of(record)].push_back(&operation);
         add_position(record);
@@ -76,7 +85,8 @@ class NaiveRules {
   bool committed(const LogOperation& operation) const {
     if (operation.outcome != Outcome::indefinite) return ok(operation);
     const auto sent = history_.sent_by(operation);
-    return std::any_of(sent.begin(), sent.end(), [&](const LogRecord& record) { return readers_.contains(key_of(record)); });
+    return std::any_of(sent.begin(), sent.end(),
+                       [&](const LogRecord& record) { return readers_.contains(key_of(record)); });
   }
   std::int64_t rank(std::uint32_t partition, std::int64_t offset) const {
     const auto& log = log_.at(partition);
@@ -107,8 +117,10 @@ class NaiveRules {
         const std::int64_t key = history_.attributes_of(r).key;
         const std::int64_t at = first_rank(key_of(history_.records[r]));
         if (key == RecordAttributes::no_key || at < 0) continue;
-        const auto stream = std::tuple(operation.process, history_.records[r].partition.value(), key);
-        if (const auto found = last.find(stream); found != last.end()) count(anomaly::key_reordered, at <= found->second);
+        const auto stream =
+            std::tuple(operation.process, history_.records[r].partition.value(), key);
+        if (const auto found = last.find(stream); found != last.end())
+          count(anomaly::key_reordered, at <= found->second);
         last[stream] = at;
       }
     }
@@ -116,7 +128,8 @@ class NaiveRules {
 
   // Returns the rank of the process's position in a partition when `poll` begins, and the event
   // since which that position holds. Returns nullopt if the position is unknown.
-  std::optional<std::pair<std::int64_t, std::uint32_t>> position(const LogOperation& poll, std::uint32_t partition) const {
+  std::optional<std::pair<std::int64_t, std::uint32_t>> position(const LogOperation& poll,
+                                                                 std::uint32_t partition) const {
     std::optional<std::pair<std::int64_t, std::uint32_t>> result;
     for (std::uint32_t event = 0; event < poll.invoke_index; ++event) {
       for (const LogOperation& operation : history_.operations) {
@@ -124,12 +137,16 @@ class NaiveRules {
         const auto records = history_.records_of(operation);
         const auto polled = history_.polled_by(operation);
         const auto lists = [&](const auto& range) {
-          return std::any_of(range.begin(), range.end(), [&](const LogRecord& r) { return r.partition.value() == partition; });
+          return std::any_of(range.begin(), range.end(),
+                             [&](const LogRecord& r) { return r.partition.value() == partition; });
         };
-        const bool placed = std::ranges::any_of(
-            records, [&](const LogRecord& r) { return r.partition.value() == partition && r.offset != no_offset; });
-        const bool assigns = operation.kind == OperationKind::assign && operation.outcome != Outcome::fail;
-        const bool whole = (assigns && (placed || !lists(records))) || operation.kind == OperationKind::subscribe ||
+        const bool placed = std::ranges::any_of(records, [&](const LogRecord& r) {
+          return r.partition.value() == partition && r.offset != no_offset;
+        });
+        const bool assigns =
+            operation.kind == OperationKind::assign && operation.outcome != Outcome::fail;
+        const bool whole = (assigns && (placed || !lists(records))) ||
+                           operation.kind == OperationKind::subscribe ||
                            operation.kind == OperationKind::rebalance || operation.rebalanced;
         const bool seeks = operation.kind == OperationKind::seek && lists(records);
         const bool poll_failed = !ok(operation) && lists(polled);
@@ -155,9 +172,11 @@ class NaiveRules {
     if (log == log_.end() || next >= static_cast<std::int64_t>(log->second.size())) return false;
     const auto iterator = std::next(log->second.begin(), next);
     const auto polled = history_.polled_by(poll);
-    const bool returned =
-        std::any_of(polled.begin(), polled.end(), [&](const LogRecord& record) { return record.partition.value() == partition; });
-    if (returned || !required(partition, iterator->first) || iterator->second.size() != 1) return false;
+    const bool returned = std::any_of(polled.begin(), polled.end(), [&](const LogRecord& record) {
+      return record.partition.value() == partition;
+    });
+    if (returned || !required(partition, iterator->first) || iterator->second.size() != 1)
+      return false;
     const auto writer = writer_.find({partition, *iterator->second.begin()});
     return writer != writer_.end() && ok(*writer->second) && before(*writer->second, poll);
   }
@@ -171,8 +190,12 @@ class NaiveRules {
         const auto at = position(late, p);
         if (!at || !misses(late, p, at->first)) continue;
         for (const LogOperation& early : history_.operations) {
-          if (early.kind != OperationKind::poll || !ok(early) || early.rebalanced || early.process != late.process) continue;
-          if (early.invoke_index > late.invoke_index || late.completed - early.invoked <= *promises_.recency_bound) continue;
+          if (early.kind != OperationKind::poll || !ok(early) || early.rebalanced ||
+              early.process != late.process)
+            continue;
+          if (early.invoke_index > late.invoke_index ||
+              late.completed - early.invoked <= *promises_.recency_bound)
+            continue;
           if (position(early, p) != at || !misses(early, p, at->first)) continue;
           reported.insert({late.process, p, at->second});
         }
@@ -188,9 +211,11 @@ class NaiveRules {
       bool stale = false;
       for (const auto& [value, positions] : positions_) {
         const auto writer = writer_.find(value);
-        if (value.first != read.end_partition.value() || writer == writer_.end() || !ok(*writer->second)) continue;
-        stale =
-            stale || (*positions.rbegin() >= read.end_offset && read.invoked - writer->second->completed > *promises_.recency_bound);
+        if (value.first != read.end_partition.value() || writer == writer_.end() ||
+            !ok(*writer->second))
+          continue;
+        stale = stale || (*positions.rbegin() >= read.end_offset &&
+                          read.invoked - writer->second->completed > *promises_.recency_bound);
       }
       count(anomaly::stale_read, stale);
     }
@@ -201,17 +226,21 @@ class NaiveRules {
     for (const LogOperation& operation : history_.operations) {
       if (operation.kind != OperationKind::rebalance || !ok(operation)) continue;
       for (const LogRecord& owned : history_.records_of(operation)) {
-        owners[{details(operation).group, details(operation).generation, owned.partition.value()}].insert(operation.process);
+        owners[{details(operation).group, details(operation).generation, owned.partition.value()}]
+            .insert(operation.process);
       }
     }
-    for (const auto& [claim, processes] : owners) count(anomaly::split_ownership, processes.size() > 1);
+    for (const auto& [claim, processes] : owners)
+      count(anomaly::split_ownership, processes.size() > 1);
   }
 
   Op last_of(OperationKind kind, std::uint32_t group, std::int32_t process, Time now) const {
     Op last = nullptr;
     for (const LogOperation& operation : history_.operations) {
-      const bool is_of_group = operation.kind == kind && ok(operation) && details(operation).group == group;
-      if (is_of_group && operation.process == process && operation.completed <= now) last = &operation;
+      const bool is_of_group =
+          operation.kind == kind && ok(operation) && details(operation).group == group;
+      if (is_of_group && operation.process == process && operation.completed <= now)
+        last = &operation;
     }
     return last;
   }
@@ -219,8 +248,9 @@ class NaiveRules {
   bool lists(Op operation, std::uint32_t partition) const {
     if (operation == nullptr) return false;
     const auto records = history_.records_of(*operation);
-    return std::any_of(records.begin(), records.end(),
-                       [&](const LogRecord& record) { return record.partition.value() == partition; });
+    return std::any_of(records.begin(), records.end(), [&](const LogRecord& record) {
+      return record.partition.value() == partition;
+    });
   }
 
   bool unowned(std::uint32_t group, std::uint32_t partition, Time now) const {
@@ -239,7 +269,8 @@ class NaiveRules {
       const Op brought = last_of(OperationKind::rebalance, group, process, now);
       wanted = wanted || lists(subscribed, partition);
       const bool left = subscribed != nullptr && subscribed->record_count == 0;
-      owned = owned || (!left && brought != nullptr && details(*brought).generation == newest && lists(brought, partition));
+      owned = owned || (!left && brought != nullptr && details(*brought).generation == newest &&
+                        lists(brought, partition));
     }
     return wanted && !owned;
   }
@@ -250,21 +281,24 @@ class NaiveRules {
       std::set<Time> changes;
       Time end{};
       for (const LogOperation& operation : history_.operations) {
-        const Time last = operation.completion_index == no_event ? operation.invoked : operation.completed;
+        const Time last =
+            operation.completion_index == no_event ? operation.invoked : operation.completed;
         end = std::max(end, last);
         if (operation.kind == OperationKind::subscribe && details(operation).group == group)
           changes.insert({operation.invoked, last});
       }
-      for (const checkers::FaultInterval& fault : history_.faults) changes.insert({fault.begin, fault.end});
+      for (const checkers::FaultInterval& fault : history_.faults)
+        changes.insert({fault.begin, fault.end});
       std::erase_if(changes, [&](Time change) { return change >= end; });
       const std::set<Time> starts = changes;
       changes.insert(end);
       for (const Time start : starts) {
         const auto next = changes.upper_bound(start);
         if (next == changes.end() || start + *promises_.ownership_bound >= *next) continue;
-        const bool faulty = std::any_of(history_.faults.begin(), history_.faults.end(), [&](const auto& fault) {
-          return fault.begin <= start && fault.end >= *next && fault.begin < fault.end;
-        });
+        const bool faulty =
+            std::any_of(history_.faults.begin(), history_.faults.end(), [&](const auto& fault) {
+              return fault.begin <= start && fault.end >= *next && fault.begin < fault.end;
+            });
         if (faulty) continue;
         for (std::uint32_t p = 0; p < history_.partitions.size(); ++p)
           count(anomaly::unowned_partition, unowned(group, p, start + *promises_.ownership_bound));
@@ -274,20 +308,27 @@ class NaiveRules {
 
   void check_commits() {
     for (const LogOperation& commit : history_.operations) {
-      if (commit.kind != OperationKind::commit || !ok(commit) || details(commit).group == 0) continue;
-      const bool zombie = std::any_of(history_.operations.begin(), history_.operations.end(), [&](const LogOperation& other) {
-        return other.kind == OperationKind::rebalance && ok(other) && details(other).group == details(commit).group &&
-               details(other).generation > details(commit).generation && details(other).generation >= 0 && before(other, commit);
-      });
+      if (commit.kind != OperationKind::commit || !ok(commit) || details(commit).group == 0)
+        continue;
+      const bool zombie = std::any_of(
+          history_.operations.begin(), history_.operations.end(), [&](const LogOperation& other) {
+            return other.kind == OperationKind::rebalance && ok(other) &&
+                   details(other).group == details(commit).group &&
+                   details(other).generation > details(commit).generation &&
+                   details(other).generation >= 0 && before(other, commit);
+          });
       const bool is_member = details(commit).generation >= 0;
       count(anomaly::zombie_commit, is_member && zombie);
       for (const LogRecord& record : history_.records_of(commit)) {
         bool back = false;
         for (const LogOperation& other : history_.operations) {
           if (other.kind != OperationKind::commit || !ok(other) || !before(other, commit)) continue;
-          if (details(other).group != details(commit).group || details(other).generation != details(commit).generation) continue;
+          if (details(other).group != details(commit).group ||
+              details(other).generation != details(commit).generation)
+            continue;
           for (const LogRecord& earlier : history_.records_of(other)) {
-            back = back || (is_member && earlier.partition == record.partition && earlier.offset > record.offset &&
+            back = back || (is_member && earlier.partition == record.partition &&
+                            earlier.offset > record.offset &&
                             !moved_between(other, commit, record.partition));
           }
         }
@@ -298,23 +339,28 @@ class NaiveRules {
 
   // Returns whether any consumer moved to another position in the partition between the two
   // operations.
-  bool moved_between(const LogOperation& earlier, const LogOperation& later, checkers::PartitionIndex partition) const {
+  bool moved_between(const LogOperation& earlier, const LogOperation& later,
+                     checkers::PartitionIndex partition) const {
     return std::ranges::any_of(history_.operations, [&](const LogOperation& move) {
       if (move.kind != OperationKind::seek && move.kind != OperationKind::assign) return false;
       const auto between = [&](std::uint32_t event) {
         return event != no_event && event > earlier.completion_index && event < later.invoke_index;
       };
       return (between(move.invoke_index) || between(move.completion_index)) &&
-             std::ranges::any_of(history_.records_of(move), [&](const LogRecord& to) { return to.partition == partition; });
+             std::ranges::any_of(history_.records_of(move),
+                                 [&](const LogRecord& to) { return to.partition == partition; });
     });
   }
 
   // Returns whether `found` could have been committed at a time that is not certainly before
   // `lost`.
-  bool explained(const LogOperation& fetch, const LogRecord& found, const LogOperation& lost) const {
+  bool explained(const LogOperation& fetch, const LogRecord& found,
+                 const LogOperation& lost) const {
     for (const LogOperation& other : history_.operations) {
       if (other.kind != OperationKind::commit || other.outcome == Outcome::fail) continue;
-      if (details(other).group != details(fetch).group || other.invoke_index > fetch.completion_index) continue;
+      if (details(other).group != details(fetch).group ||
+          other.invoke_index > fetch.completion_index)
+        continue;
       if (ok(other) && before(other, lost)) continue;
       for (const LogRecord& record : history_.records_of(other)) {
         if (record.partition == found.partition && record.offset == found.offset) return true;
@@ -325,12 +371,15 @@ class NaiveRules {
 
   void check_fetches() {
     for (const LogOperation& fetch : history_.operations) {
-      if (fetch.kind != OperationKind::offset_fetch || !ok(fetch) || details(fetch).group == 0) continue;
+      if (fetch.kind != OperationKind::offset_fetch || !ok(fetch) || details(fetch).group == 0)
+        continue;
       for (const LogRecord& found : history_.records_of(fetch)) {
         bool lost = false;
         for (const LogOperation& commit : history_.operations) {
-          if (commit.kind != OperationKind::commit || !ok(commit) || !before(commit, fetch)) continue;
-          if (details(commit).group != details(fetch).group || explained(fetch, found, commit)) continue;
+          if (commit.kind != OperationKind::commit || !ok(commit) || !before(commit, fetch))
+            continue;
+          if (details(commit).group != details(fetch).group || explained(fetch, found, commit))
+            continue;
           for (const LogRecord& record : history_.records_of(commit))
             lost = lost || (record.partition == found.partition && record.offset > found.offset);
         }
@@ -344,7 +393,8 @@ class NaiveRules {
     for (const LogRecord& record : history_.sent_by(transaction)) {
       const Op last = final_read(record.partition.value());
       if (last == nullptr || !last->read_committed || record.offset == no_offset) continue;
-      if (required(record.partition.value(), record.offset) && record.offset < last->end_offset) return true;
+      if (required(record.partition.value(), record.offset) && record.offset < last->end_offset)
+        return true;
     }
     return false;
   }
@@ -355,25 +405,32 @@ class NaiveRules {
     std::map<std::uint32_t, std::int64_t> first;
     std::map<std::uint32_t, std::int64_t> last;
     for (const LogOperation& operation : history_.operations) {
-      if (operation.kind != OperationKind::txn || history_.groups[details(operation).group] != group) continue;
+      if (operation.kind != OperationKind::txn ||
+          history_.groups[details(operation).group] != group)
+        continue;
       if (operation.outcome == Outcome::fail || passed_over(operation)) continue;
       for (const LogRecord& record : history_.polled_by(operation)) {
         const Key value = key_of(record);
-        const std::int64_t at = record.offset != no_offset ? rank(value.first, record.offset) : first_rank(value);
-        if (at >= 0) first[value.first] = first.contains(value.first) ? std::min(first[value.first], at) : at;
+        const std::int64_t at =
+            record.offset != no_offset ? rank(value.first, record.offset) : first_rank(value);
+        if (at >= 0)
+          first[value.first] = first.contains(value.first) ? std::min(first[value.first], at) : at;
         if (!committed(operation)) {
           perhaps.insert(value);
           continue;
         }
         processed[value].insert(&operation);
-        if (at >= 0) last[value.first] = last.contains(value.first) ? std::max(last[value.first], at) : at;
+        if (at >= 0)
+          last[value.first] = last.contains(value.first) ? std::max(last[value.first], at) : at;
       }
     }
     for (const auto& [value, by] : processed)
-      count(anomaly::processed_twice, by.size() > 1 && !(positions_.contains(value) && positions_.at(value).size() > 1));
+      count(anomaly::processed_twice,
+            by.size() > 1 && !(positions_.contains(value) && positions_.at(value).size() > 1));
     for (const auto& [value, positions] : positions_) {
       const auto writer = writer_.find(value);
-      if (writer == writer_.end() || !committed(*writer->second) || processed.contains(value) || perhaps.contains(value))
+      if (writer == writer_.end() || !committed(*writer->second) || processed.contains(value) ||
+          perhaps.contains(value))
         continue;
       if (!last.contains(value.first) || !required(value.first, *positions.begin())) continue;
       if (shadowed(value)) continue;
@@ -383,7 +440,9 @@ class NaiveRules {
   }
   // Returns whether the value shares its first offset with another value, so that the offset's real
   // contents are unknown.
-  bool shadowed(Key value) const { return log_.at(value.first).at(*positions_.at(value).begin()).size() > 1; }
+  bool shadowed(Key value) const {
+    return log_.at(value.first).at(*positions_.at(value).begin()).size() > 1;
+  }
 
   struct Numbered {
     std::int16_t epoch = 0;
@@ -401,13 +460,15 @@ class NaiveRules {
         const LogRecord& record = history_.records[r];
         told.emplace(record.partition.value(), record.offset);
         if (known.producer < 0 || known.sequence < 0 || record.offset == no_offset) continue;
-        producers[{record.partition.value(), known.producer}].try_emplace(record.offset, Numbered{known.epoch, known.sequence});
+        producers[{record.partition.value(), known.producer}].try_emplace(
+            record.offset, Numbered{known.epoch, known.sequence});
       }
     }
     for (const auto& [stream, numbers] : producers) {
       std::map<std::pair<std::int16_t, std::int32_t>, int> times;
       for (const auto& [offset, number] : numbers) ++times[{number.epoch, number.sequence}];
-      for (const auto& [number, how_often] : times) count(anomaly::sequence_repeated, how_often > 1);
+      for (const auto& [number, how_often] : times)
+        count(anomaly::sequence_repeated, how_often > 1);
       for (auto at = numbers.begin(); at != numbers.end() && std::next(at) != numbers.end(); ++at) {
         const auto& [offset, number] = *at;
         const auto& [next_offset, next] = *std::next(at);
@@ -438,7 +499,8 @@ class NaiveRules {
       std::uint32_t seen = no_event;
       for (const LogRecord& record : history_.sent_by(txn)) {
         if (!readers_.contains(key_of(record))) continue;
-        for (const Op reader : readers_[key_of(record)]) seen = std::min(seen, reader->completion_index);
+        for (const Op reader : readers_[key_of(record)])
+          seen = std::min(seen, reader->completion_index);
       }
       bool torn = false;
       for (const LogRecord& record : history_.sent_by(txn)) {
@@ -447,7 +509,8 @@ class NaiveRules {
         const bool may_be_gone = found != nullptr && (found->log_start > 0 || found->compact);
         if (readers_.contains(key_of(record)) || last == nullptr || may_be_gone) continue;
         const auto positions = positions_.find(key_of(record));
-        const bool below = positions != positions_.end() && *positions->second.begin() < last->end_offset;
+        const bool below =
+            positions != positions_.end() && *positions->second.begin() < last->end_offset;
         if (last->read_committed && !below) continue;
         torn = torn || seen < last->invoke_index;
       }
@@ -463,11 +526,14 @@ class NaiveRules {
         for (const LogRecord& record : history_.polled_by(read)) {
           if (record.partition.value() == p) reached = std::max(reached, record.offset);
         }
-        if (read.end_offset != no_offset && read.end_partition.value() == p) reached = std::max(reached, read.end_offset - 1);
+        if (read.end_offset != no_offset && read.end_partition.value() == p)
+          reached = std::max(reached, read.end_offset - 1);
         bool beyond = false;
         for (const LogOperation& txn : history_.operations) {
-          const std::uint32_t decided = details(txn).decided_at == no_event ? txn.invoke_index : details(txn).decided_at;
-          if (txn.kind != OperationKind::txn || !ok(txn) || read.completion_index >= decided) continue;
+          const std::uint32_t decided =
+              details(txn).decided_at == no_event ? txn.invoke_index : details(txn).decided_at;
+          if (txn.kind != OperationKind::txn || !ok(txn) || read.completion_index >= decided)
+            continue;
           for (const LogRecord& record : history_.sent_by(txn)) {
             if (record.partition.value() != p) continue;
             const auto positions = positions_.find(key_of(record));
@@ -501,10 +567,12 @@ class NaiveRules {
     std::map<std::int64_t, Held> values;
     for (const LogOperation& operation : history_.operations) {
       const bool final_one = operation.final_read && ok(operation);
-      if (final_one && operation.end_offset != no_offset && operation.end_partition.value() == partition)
+      if (final_one && operation.end_offset != no_offset &&
+          operation.end_partition.value() == partition)
         first_final = std::min(first_final, operation.invoke_index);
       if (!checkers::has_values(operation.kind)) continue;
-      for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count; ++r) {
+      for (std::uint32_t r = operation.first_record;
+           r < operation.first_record + operation.record_count; ++r) {
         const LogRecord& record = history_.records[r];
         if (record.partition.value() != partition) continue;
         const RecordAttributes known = history_.attributes_of(r);
@@ -526,7 +594,8 @@ class NaiveRules {
     for (auto& [value, held] : values) {
       const auto writer = writer_.find(held.value);
       held.failed = writer != writer_.end() && writer->second->outcome == Outcome::fail;
-      held.settled = writer != writer_.end() && ok(*writer->second) && writer->second->completion_index < first_final;
+      held.settled = writer != writer_.end() && ok(*writer->second) &&
+                     writer->second->completion_index < first_final;
       held.placed = positions_.contains(held.value);
       if (held.placed) held.offset = *positions_.at(held.value).begin();
       result.push_back(held);
@@ -552,14 +621,19 @@ class NaiveRules {
         if (later && other.key == held.key) is_last = false;
       }
       const bool gone_tombstone_after = last_is_gone_tombstone(all, held);
-      const bool by_size = policy.retention_bytes && (!sizes_known || following >= *policy.retention_bytes);
+      const bool by_size =
+          policy.retention_bytes && (!sizes_known || following >= *policy.retention_bytes);
       const bool by_time = policy.retention && age > *policy.retention;
-      count(anomaly::deleted_early,
-            held.offset < policy.log_start && held.offset >= policy.deleted_below && !by_size && !by_time);
-      if (!policy.compact || held.key == RecordAttributes::no_key || held.offset < policy.log_start) continue;
+      count(anomaly::deleted_early, held.offset < policy.log_start &&
+                                        held.offset >= policy.deleted_below && !by_size &&
+                                        !by_time);
+      if (!policy.compact || held.key == RecordAttributes::no_key || held.offset < policy.log_start)
+        continue;
       count(anomaly::key_lost, is_last && !held.returned && !held.tombstone);
-      count(anomaly::tombstone_lost, is_last && !held.returned && held.tombstone && age <= policy.delete_retention);
-      count(anomaly::compacted_early, !is_last && !held.returned && age <= policy.min_compaction_lag);
+      count(anomaly::tombstone_lost,
+            is_last && !held.returned && held.tombstone && age <= policy.delete_retention);
+      count(anomaly::compacted_early,
+            !is_last && !held.returned && age <= policy.min_compaction_lag);
       count(anomaly::key_resurrected, !is_last && held.returned && gone_tombstone_after);
     }
   }

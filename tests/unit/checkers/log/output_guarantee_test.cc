@@ -20,14 +20,17 @@ std::vector<OutputRecord> output_of(std::string_view text) {
   return records;
 }
 
-OutputDifference compared(Guarantee guarantee, std::string_view required, std::string_view written, bool ordered = false) {
+OutputDifference compared(Guarantee guarantee, std::string_view required, std::string_view written,
+                          bool ordered = false) {
   const std::vector<OutputRecord> records = output_of(required);
   return compare_output({guarantee, ordered, records, records}, output_of(written));
 }
 
 }  // namespace
 
-TEST_CASE("output: each copy that is taken away is lost, and each one that is added is a duplicate, in any order") {
+TEST_CASE(
+    "output: each copy that is taken away is lost, and each one that is added is a duplicate, in "
+    "any order") {
   CHECK(rc::check([](const std::vector<std::uint8_t>& ids) {
     std::vector<OutputRecord> required;
     std::vector<OutputRecord> written;
@@ -38,11 +41,14 @@ TEST_CASE("output: each copy that is taken away is lost, and each one that is ad
       // All records with the same id get the same number of copies, so that a duplicate cannot hide
       // a loss.
       const std::size_t copies = id % 16 % 3;
-      written.insert(written.begin() + *rc::gen::inRange<std::ptrdiff_t>(0, std::ssize(written) + 1), copies, required.back());
+      written.insert(
+          written.begin() + *rc::gen::inRange<std::ptrdiff_t>(0, std::ssize(written) + 1), copies,
+          required.back());
       taken += copies == 0 ? 1 : 0;
       added += copies == 2 ? 1 : 0;
     }
-    const OutputDifference difference = compare_output({Guarantee::exactly_once, false, required, required}, written);
+    const OutputDifference difference =
+        compare_output({Guarantee::exactly_once, false, required, required}, written);
     RC_ASSERT(difference.lost.size() == taken);
     RC_ASSERT(difference.duplicated.size() == added);
     RC_ASSERT(difference.breaks(Guarantee::at_least_once) == (taken > 0));
@@ -63,7 +69,8 @@ TEST_CASE("output: the order is that of first copies, within one key") {
 }
 
 TEST_CASE("output: last-value checks only the last record of each key") {
-  CHECK_FALSE(compared(Guarantee::last_value, "a1 a2 b1", "b1 a7 a2").breaks(Guarantee::last_value));
+  CHECK_FALSE(
+      compared(Guarantee::last_value, "a1 a2 b1", "b1 a7 a2").breaks(Guarantee::last_value));
   const OutputDifference difference = compared(Guarantee::last_value, "a1 a2 b1", "a2 a3");
   CHECK(difference.wrong_last == Indexes{1});
   CHECK(difference.lost == Indexes{2});

@@ -35,8 +35,11 @@ class NonsenseRules {
     }
     if (random_.chance({1, 2})) final_poll();
     if (random_.chance({1, 4})) {
-      const Time begin = Time(1ms) + Duration(1ms) * random_.between(std::int64_t{0}, std::int64_t{20});
-      recorder_.add_fault({"crash", "node 0", begin, begin + Duration(1ms) * random_.between(std::int64_t{0}, std::int64_t{5})});
+      const Time begin =
+          Time(1ms) + Duration(1ms) * random_.between(std::int64_t{0}, std::int64_t{20});
+      recorder_.add_fault(
+          {"crash", "node 0", begin,
+           begin + Duration(1ms) * random_.between(std::int64_t{0}, std::int64_t{5})});
     }
     return std::move(recorder_).take();
   }
@@ -58,7 +61,9 @@ class NonsenseRules {
     for (std::uint32_t p = 0; p < 2; ++p) {
       const bool there = random_.chance({1, 2});
       const std::int64_t offset = random_.between(std::int64_t{-1}, std::int64_t{3});
-      if (there) records.push_back({checkers::PartitionIndex(p), with_offsets ? offset : checkers::no_offset});
+      if (there)
+        records.push_back(
+            {checkers::PartitionIndex(p), with_offsets ? offset : checkers::no_offset});
     }
     return records;
   }
@@ -68,7 +73,8 @@ class NonsenseRules {
   std::int64_t true_offset(const LogRecord& record) const {
     const std::int64_t position = record.value / 2;
     const bool swapped = swaps_ && record.partition.value() == 0;
-    return (swapped ? position ^ 1 : position) + static_cast<std::int64_t>(shift_[record.partition.value()]);
+    return (swapped ? position ^ 1 : position) +
+           static_cast<std::int64_t>(shift_[record.partition.value()]);
   }
   std::int64_t told_offset(const LogRecord& record) {
     const bool told = random_.chance({4, 5});
@@ -129,10 +135,11 @@ class NonsenseRules {
   }
 
   void begin_one() {
-    static constexpr std::array kinds{Kind::send,      Kind::send,      Kind::send,   Kind::poll,   Kind::poll,
-                                      Kind::poll,      Kind::poll,      Kind::txn,    Kind::txn,    Kind::txn,
-                                      Kind::subscribe, Kind::rebalance, Kind::commit, Kind::commit, Kind::offset_fetch,
-                                      Kind::assign,    Kind::seek};
+    static constexpr std::array kinds{
+        Kind::send,      Kind::send,      Kind::send,   Kind::poll,   Kind::poll,
+        Kind::poll,      Kind::poll,      Kind::txn,    Kind::txn,    Kind::txn,
+        Kind::subscribe, Kind::rebalance, Kind::commit, Kind::commit, Kind::offset_fetch,
+        Kind::assign,    Kind::seek};
     const Kind kind = random_.pick(std::span<const Kind>(kinds));
     const auto process = static_cast<std::int32_t>(random_.below(3));
     Open open{.id = {}, .kind = kind};
@@ -146,13 +153,17 @@ class NonsenseRules {
                                      : recorder_.invoke_txn(process, tick(), open.sent, known);
         break;
       }
-      case Kind::poll: open.id = recorder_.invoke_poll(process, tick(), random_.chance({1, 3})); break;
+      case Kind::poll:
+        open.id = recorder_.invoke_poll(process, tick(), random_.chance({1, 3}));
+        break;
       case Kind::rebalance:
       case Kind::offset_fetch: open.id = recorder_.invoke_listing(kind, process, tick()); break;
-      default: open.id = recorder_.invoke_positioning(kind, process, tick(), listed(kind == Kind::commit)); break;
+      default:
+        open.id = recorder_.invoke_positioning(kind, process, tick(), listed(kind == Kind::commit));
+        break;
     }
-    const bool grouped = kind == Kind::txn || kind == Kind::subscribe || kind == Kind::rebalance || kind == Kind::commit ||
-                         kind == Kind::offset_fetch;
+    const bool grouped = kind == Kind::txn || kind == Kind::subscribe || kind == Kind::rebalance ||
+                         kind == Kind::commit || kind == Kind::offset_fetch;
     if (grouped) {
       const bool other = random_.chance({1, 5});
       recorder_.set_group(open.id, other ? "h" : "g", static_cast<std::int32_t>(random_.below(3)));
@@ -173,14 +184,16 @@ class NonsenseRules {
     for (const LogRecord& record : open.sent) offsets.push_back(told_offset(record));
     if (open.kind == Kind::txn && random_.chance({1, 2})) {
       const auto events = static_cast<std::int64_t>(recorder_.history().event_count);
-      const auto invoked = std::int64_t{recorder_.history().operations[open.id.value()].invoke_index};
+      const auto invoked =
+          std::int64_t{recorder_.history().operations[open.id.value()].invoke_index};
       recorder_.set_decided(open.id, static_cast<std::uint32_t>(random_.between(invoked, events)));
     }
     switch (open.kind) {
       case Kind::send: recorder_.complete_send(open.id, tick(), outcome, offsets); break;
       case Kind::txn: {
         const auto polled = values_to_poll();
-        recorder_.complete_txn(open.id, tick(), outcome, offsets, polled, {}, attributes_for(polled.size()));
+        recorder_.complete_txn(open.id, tick(), outcome, offsets, polled, {},
+                               attributes_for(polled.size()));
         break;
       }
       case Kind::poll: {
@@ -190,12 +203,14 @@ class NonsenseRules {
           const auto p = checkers::PartitionIndex(static_cast<std::uint32_t>(random_.below(2)));
           recorder_.set_exact_end(open.id, p, random_.between(std::int64_t{0}, std::int64_t{4}));
         }
-        recorder_.complete_poll(open.id, tick(), outcome, polled, {}, attributes_for(polled.size()));
+        recorder_.complete_poll(open.id, tick(), outcome, polled, {},
+                                attributes_for(polled.size()));
         break;
       }
       case Kind::rebalance:
       case Kind::offset_fetch:
-        recorder_.complete_listing(open.id, tick(), outcome, listed(open.kind == Kind::offset_fetch));
+        recorder_.complete_listing(open.id, tick(), outcome,
+                                   listed(open.kind == Kind::offset_fetch));
         break;
       default: recorder_.complete(open.id, tick(), outcome); break;
     }
@@ -223,8 +238,10 @@ inline LogPromises random_promises(RandomStream& random) {
     policy.partition = checkers::PartitionIndex(static_cast<std::uint32_t>(random.below(2)));
     policy.log_start = random.between(std::int64_t{0}, std::int64_t{3});
     policy.deleted_below = random.between(std::int64_t{0}, std::int64_t{1});
-    if (random.chance({1, 2})) policy.retention = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{15});
-    if (random.chance({1, 2})) policy.retention_bytes = random.between(std::int64_t{1}, std::int64_t{12});
+    if (random.chance({1, 2}))
+      policy.retention = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{15});
+    if (random.chance({1, 2}))
+      policy.retention_bytes = random.between(std::int64_t{1}, std::int64_t{12});
     policy.compact = random.chance({2, 3});
     policy.min_compaction_lag = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{15});
     policy.delete_retention = Duration(1ms) * random.between(std::int64_t{0}, std::int64_t{15});

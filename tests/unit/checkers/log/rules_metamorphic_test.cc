@@ -12,30 +12,35 @@ using namespace faultline::checkers;
 
 namespace {
 
-std::map<std::string, std::uint64_t> counts_of(const LogHistory& history, const LogPromises& promises) {
+std::map<std::string, std::uint64_t> counts_of(const LogHistory& history,
+                                               const LogPromises& promises) {
   std::map<std::string, std::uint64_t> counts;
-  for (const checkers::AnomalyCount& entry : check_log_rules(history, promises).counts) counts[entry.anomaly] = entry.count;
+  for (const checkers::AnomalyCount& entry : check_log_rules(history, promises).counts)
+    counts[entry.anomaly] = entry.count;
   return counts;
 }
 
 LogHistory relabelled(LogHistory history) {
   for (const LogOperation& operation : history.operations) {
     if (!checkers::has_values(operation.kind)) continue;
-    for (std::uint32_t r = operation.first_record; r < operation.first_record + operation.record_count; ++r)
+    for (std::uint32_t r = operation.first_record;
+         r < operation.first_record + operation.record_count; ++r)
       history.records[r].value = -history.records[r].value * 1000003 + 7;
   }
   return history;
 }
 
 LogHistory with_processes_permuted(LogHistory history) {
-  for (LogOperation& operation : history.operations) operation.process = 1000 - 7 * operation.process;
+  for (LogOperation& operation : history.operations)
+    operation.process = 1000 - 7 * operation.process;
   return history;
 }
 
 // A new process sends to a partition that no other process knows.
 LogHistory with_unrelated_partition(LogHistory history) {
   history.partitions.push_back("unrelated-0");
-  const checkers::PartitionIndex partition(static_cast<std::uint32_t>(history.partitions.size() - 1));
+  const checkers::PartitionIndex partition(
+      static_cast<std::uint32_t>(history.partitions.size() - 1));
   LogOperation send;
   send.outcome = Outcome::ok;
   send.process = 99;
@@ -47,7 +52,8 @@ LogHistory with_unrelated_partition(LogHistory history) {
   send.first_record = static_cast<std::uint32_t>(history.records.size());
   send.record_count = 1;
   history.records.push_back({partition, 0, 1});
-  if (!history.attributes.empty()) history.attributes.push_back({.key = 0, .producer = 1, .sequence = 4});
+  if (!history.attributes.empty())
+    history.attributes.push_back({.key = 0, .producer = 1, .sequence = 4});
   history.operations.push_back(send);
   return history;
 }
@@ -69,7 +75,8 @@ bool drop_failed(LogHistory& history) {
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const LogOperation gone = history.operations[i];
     const bool kind = gone.kind == OperationKind::send || gone.kind == OperationKind::commit;
-    if (!kind || gone.outcome != Outcome::fail || gone.completion_index + 1 == history.event_count) continue;
+    if (!kind || gone.outcome != Outcome::fail || gone.completion_index + 1 == history.event_count)
+      continue;
     if (gone.completion_index == checkers::no_event || was_polled(history, gone)) continue;
     history.operations.erase(history.operations.begin() + static_cast<std::ptrdiff_t>(i));
     const auto moved = [&](std::uint32_t event) {
@@ -80,19 +87,34 @@ bool drop_failed(LogHistory& history) {
       operation.invoke_index = moved(operation.invoke_index);
       operation.completion_index = moved(operation.completion_index);
     }
-    for (checkers::OperationDetails& details : history.details) details.decided_at = moved(details.decided_at);
+    for (checkers::OperationDetails& details : history.details)
+      details.decided_at = moved(details.decided_at);
     history.event_count -= 2;
     return true;
   }
   return false;
 }
 
-constexpr std::string_view rules_under_test[] = {
-    anomaly::key_reordered,    anomaly::stale_read,        anomaly::split_ownership,       anomaly::unowned_partition,
-    anomaly::commit_went_back, anomaly::zombie_commit,     anomaly::lost_commit,           anomaly::processed_twice,
-    anomaly::never_processed,  anomaly::sequence_repeated, anomaly::sequence_out_of_order, anomaly::sequence_gap,
-    anomaly::zombie_append,    anomaly::torn_transaction,  anomaly::read_beyond_lso,       anomaly::deleted_early,
-    anomaly::key_lost,         anomaly::tombstone_lost,    anomaly::compacted_early,       anomaly::key_resurrected};
+constexpr std::string_view rules_under_test[] = {anomaly::key_reordered,
+                                                 anomaly::stale_read,
+                                                 anomaly::split_ownership,
+                                                 anomaly::unowned_partition,
+                                                 anomaly::commit_went_back,
+                                                 anomaly::zombie_commit,
+                                                 anomaly::lost_commit,
+                                                 anomaly::processed_twice,
+                                                 anomaly::never_processed,
+                                                 anomaly::sequence_repeated,
+                                                 anomaly::sequence_out_of_order,
+                                                 anomaly::sequence_gap,
+                                                 anomaly::zombie_append,
+                                                 anomaly::torn_transaction,
+                                                 anomaly::read_beyond_lso,
+                                                 anomaly::deleted_early,
+                                                 anomaly::key_lost,
+                                                 anomaly::tombstone_lost,
+                                                 anomaly::compacted_early,
+                                                 anomaly::key_resurrected};
 
 std::string told(const LogHistory& history, const LogPromises& promises) {
   std::string text;
@@ -104,7 +126,9 @@ std::string told(const LogHistory& history, const LogPromises& promises) {
 
 }  // namespace
 
-TEST_CASE("log rules: other values, other process ids, an unrelated partition and a failed operation less change no count") {
+TEST_CASE(
+    "log rules: other values, other process ids, an unrelated partition and a failed operation "
+    "less change no count") {
   std::uint64_t dropped = 0;
   for (std::uint64_t seed = 0; seed < 5000; ++seed) {
     RandomStream random = RandomSource(seed).stream("metamorphic rules");
@@ -114,13 +138,16 @@ TEST_CASE("log rules: other values, other process ids, an unrelated partition an
     INFO("seed " << seed);
     REQUIRE(counts_of(relabelled(history), promises) == before);
     REQUIRE(counts_of(with_processes_permuted(history), promises) == before);
-    if (!history.operations.empty()) REQUIRE(counts_of(with_unrelated_partition(history), promises) == before);
+    if (!history.operations.empty())
+      REQUIRE(counts_of(with_unrelated_partition(history), promises) == before);
     for (; drop_failed(history); ++dropped) REQUIRE(counts_of(history, promises) == before);
   }
   CHECK(dropped > 1000);
 }
 
-TEST_CASE("log rules: a history that keeps its promises is valid, and one thing that breaks one is found under its name") {
+TEST_CASE(
+    "log rules: a history that keeps its promises is valid, and one thing that breaks one is found "
+    "under its name") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     for (const std::string_view plant : rules_under_test) {
       RandomStream random = RandomSource(seed).stream("sound rules");
@@ -143,7 +170,8 @@ TEST_CASE("log rules: a history that keeps its promises is valid, and one thing 
 
 namespace {
 
-std::uint64_t steps_of(const std::function<void(const LogCheck&)>& rule, const LogHistory& history) {
+std::uint64_t steps_of(const std::function<void(const LogCheck&)>& rule,
+                       const LogHistory& history) {
   const checkers::LogModel model = checkers::build_log_model(history);
   LogPromises promises;
   promises.ownership_bound = 1ms;
@@ -161,23 +189,28 @@ LogHistory busy_group(std::uint32_t rounds) {
   Time now{};
   const auto tick = [&] { return now += 1ms; };
   const checkers::PartitionIndex partition = recorder.partition("t-0");
-  const auto at = [&](std::int64_t offset) { return std::vector<LogRecord>{{partition, offset, 0}}; };
+  const auto at = [&](std::int64_t offset) {
+    return std::vector<LogRecord>{{partition, offset, 0}};
+  };
   checkers::OperationId open{};
   for (std::uint32_t i = 0; i < rounds; ++i) {
     const auto process = static_cast<std::int32_t>(i % 3);
-    const checkers::OperationId join =
-        recorder.invoke_positioning(OperationKind::subscribe, process, tick(), at(checkers::no_offset));
+    const checkers::OperationId join = recorder.invoke_positioning(
+        OperationKind::subscribe, process, tick(), at(checkers::no_offset));
     recorder.set_group(join, "g");
     recorder.complete(join, tick(), Outcome::ok);
-    const checkers::OperationId given = recorder.invoke_listing(OperationKind::rebalance, process, tick());
+    const checkers::OperationId given =
+        recorder.invoke_listing(OperationKind::rebalance, process, tick());
     recorder.set_group(given, "g", static_cast<std::int32_t>(i));
     recorder.complete_listing(given, tick(), Outcome::ok, at(checkers::no_offset));
     const std::int64_t offset = i % 2 == 0 ? rounds - i : i;
-    const checkers::OperationId commit = recorder.invoke_positioning(OperationKind::commit, process, tick(), at(offset));
+    const checkers::OperationId commit =
+        recorder.invoke_positioning(OperationKind::commit, process, tick(), at(offset));
     recorder.set_group(commit, "g", static_cast<std::int32_t>(i));
     if (i > 0) recorder.complete(open, tick(), Outcome::ok);
     open = commit;
-    const checkers::OperationId fetch = recorder.invoke_listing(OperationKind::offset_fetch, process, tick());
+    const checkers::OperationId fetch =
+        recorder.invoke_listing(OperationKind::offset_fetch, process, tick());
     recorder.set_group(fetch, "g");
     recorder.complete_listing(fetch, tick(), Outcome::ok, at(0));
     now += 5ms;
@@ -188,7 +221,9 @@ LogHistory busy_group(std::uint32_t rounds) {
 
 }  // namespace
 
-TEST_CASE("log rules: lost commits and unowned partitions are found in steps that grow with the history alone") {
+TEST_CASE(
+    "log rules: lost commits and unowned partitions are found in steps that grow with the history "
+    "alone") {
   const LogHistory small = busy_group(2000);
   const LogHistory large = busy_group(20000);
   for (const auto rule : {find_bad_commits, find_unowned_partitions}) {

@@ -22,7 +22,8 @@ using Graph = std::vector<std::vector<bool>>;
 bool has_cycle(Graph reach) {
   for (std::size_t k = 0; k < reach.size(); ++k) {
     for (std::size_t i = 0; i < reach.size(); ++i) {
-      for (std::size_t j = 0; j < reach.size(); ++j) reach[i][j] = reach[i][j] || (reach[i][k] && reach[k][j]);
+      for (std::size_t j = 0; j < reach.size(); ++j)
+        reach[i][j] = reach[i][j] || (reach[i][k] && reach[k][j]);
     }
   }
   for (std::size_t i = 0; i < reach.size(); ++i) {
@@ -39,7 +40,9 @@ struct NaiveDependencies {
     const std::size_t count = history.operations.size();
     ww = wr = rw = process = realtime = Graph(count, std::vector<bool>(count, false));
     const checkers::LogModel model = checkers::build_log_model(history);
-    const auto position = [&](std::uint32_t record) { return model.values[model.value_rows[record]].first_index; };
+    const auto position = [&](std::uint32_t record) {
+      return model.values[model.value_rows[record]].first_index;
+    };
     for (std::size_t a = 0; a < count; ++a) {
       for (std::size_t b = 0; b < count; ++b) {
         if (a == b || !takes_part(history, model, a) || !takes_part(history, model, b)) continue;
@@ -53,23 +56,31 @@ struct NaiveDependencies {
         for (std::uint32_t r = sent.begin; r < sent.end; ++r) {
           for (std::uint32_t s = later.begin; s < later.end; ++s) {
             if (history.records[r].partition != history.records[s].partition) continue;
-            if (position(r) != checkers::no_row && position(s) != checkers::no_row && position(r) < position(s)) ww[a][b] = true;
+            if (position(r) != checkers::no_row && position(s) != checkers::no_row &&
+                position(r) < position(s))
+              ww[a][b] = true;
           }
           for (const LogRecord& record : history.polled_by(to)) {
-            const bool same = record.partition == history.records[r].partition && record.value == history.records[r].value;
+            const bool same = record.partition == history.records[r].partition &&
+                              record.value == history.records[r].value;
             if (same) wr[a][b] = true;
           }
         }
         for (std::uint32_t s = later.begin; s < later.end; ++s) {
-          if (from.outcome != Outcome::ok || from.end_offset == no_offset || position(s) == checkers::no_row) continue;
+          if (from.outcome != Outcome::ok || from.end_offset == no_offset ||
+              position(s) == checkers::no_row)
+            continue;
           const std::uint32_t p = history.records[s].partition.value();
-          if (p == from.end_partition.value() && model.at_index(p, position(s)).offset >= from.end_offset) rw[a][b] = true;
+          if (p == from.end_partition.value() &&
+              model.at_index(p, position(s)).offset >= from.end_offset)
+            rw[a][b] = true;
         }
       }
     }
   }
 
-  static bool takes_part(const checkers::LogHistory& history, const checkers::LogModel& model, std::size_t operation) {
+  static bool takes_part(const checkers::LogHistory& history, const checkers::LogModel& model,
+                         std::size_t operation) {
     return checkers::has_values(history.operations[operation].kind) && model.committed[operation];
   }
 };
@@ -82,11 +93,15 @@ Graph united(Graph a, const Graph& b) {
 }
 
 // Two values at one offset make it a matter of taste which of them is there.
-bool has_conflicts(const checkers::LogHistory& history) { return !checkers::build_log_model(history).conflicts.empty(); }
+bool has_conflicts(const checkers::LogHistory& history) {
+  return !checkers::build_log_model(history).conflicts.empty();
+}
 
 }  // namespace
 
-TEST_CASE("log rules: agree with the definitions on 200,000 random histories, and every anomaly occurs in them") {
+TEST_CASE(
+    "log rules: agree with the definitions on 200,000 random histories, and every anomaly occurs "
+    "in them") {
   std::map<std::string, std::uint64_t> histories_with;
   std::uint64_t checked = 0;
   for (std::uint64_t seed = 0; checked < 200000; ++seed) {
@@ -101,22 +116,40 @@ TEST_CASE("log rules: agree with the definitions on 200,000 random histories, an
     if (counts_of(verdict) == expected) continue;
     INFO("seed " << seed);
     for (const auto& [name, count] : expected) UNSCOPED_INFO("expected " << name << " " << count);
-    for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
+    for (std::uint32_t i = 0; i < history.operations.size(); ++i)
+      UNSCOPED_INFO(describe(history, i));
+    for (const checkers::Finding& finding : verdict.findings)
+      UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
     REQUIRE(counts_of(verdict) == expected);
   }
-  for (const std::string_view name :
-       {anomaly::key_reordered,    anomaly::stale_read,        anomaly::split_ownership,       anomaly::unowned_partition,
-        anomaly::commit_went_back, anomaly::zombie_commit,     anomaly::lost_commit,           anomaly::processed_twice,
-        anomaly::never_processed,  anomaly::sequence_repeated, anomaly::sequence_out_of_order, anomaly::sequence_gap,
-        anomaly::zombie_append,    anomaly::torn_transaction,  anomaly::read_beyond_lso,       anomaly::deleted_early,
-        anomaly::key_lost,         anomaly::tombstone_lost,    anomaly::compacted_early,       anomaly::key_resurrected}) {
+  for (const std::string_view name : {anomaly::key_reordered,
+                                      anomaly::stale_read,
+                                      anomaly::split_ownership,
+                                      anomaly::unowned_partition,
+                                      anomaly::commit_went_back,
+                                      anomaly::zombie_commit,
+                                      anomaly::lost_commit,
+                                      anomaly::processed_twice,
+                                      anomaly::never_processed,
+                                      anomaly::sequence_repeated,
+                                      anomaly::sequence_out_of_order,
+                                      anomaly::sequence_gap,
+                                      anomaly::zombie_append,
+                                      anomaly::torn_transaction,
+                                      anomaly::read_beyond_lso,
+                                      anomaly::deleted_early,
+                                      anomaly::key_lost,
+                                      anomaly::tombstone_lost,
+                                      anomaly::compacted_early,
+                                      anomaly::key_resurrected}) {
     INFO(name);
     CHECK(histories_with[std::string(name)] > 50);
   }
 }
 
-TEST_CASE("log rules: a cycle is found exactly where the dependencies have one, on 30,000 random histories") {
+TEST_CASE(
+    "log rules: a cycle is found exactly where the dependencies have one, on 30,000 random "
+    "histories") {
   std::map<std::string, std::uint64_t> histories_with;
   for (std::uint64_t seed = 0; seed < 30000; ++seed) {
     RandomStream random = RandomSource(seed).stream("cycles");
@@ -125,17 +158,22 @@ TEST_CASE("log rules: a cycle is found exactly where the dependencies have one, 
     LogPromises promises;
     promises.dependencies = Dependencies::writes;
     const checkers::Verdict verdict = check_log_rules(history, promises);
-    const auto any_of = [&](std::initializer_list<std::string_view> names, std::string_view suffix) {
-      return std::any_of(names.begin(), names.end(),
-                         [&](std::string_view name) { return verdict.count(std::string(name) + std::string(suffix)) > 0; });
+    const auto any_of = [&](std::initializer_list<std::string_view> names,
+                            std::string_view suffix) {
+      return std::any_of(names.begin(), names.end(), [&](std::string_view name) {
+        return verdict.count(std::string(name) + std::string(suffix)) > 0;
+      });
     };
     const NaiveDependencies edges(history);
     const Graph written_or_read = united(edges.ww, edges.wr);
     const Graph data = united(written_or_read, edges.rw);
     INFO("seed " << seed);
-    for (std::uint32_t i = 0; i < history.operations.size(); ++i) UNSCOPED_INFO(describe(history, i));
-    for (const checkers::Finding& finding : verdict.findings) UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
-    const std::initializer_list<std::string_view> all{"G0", "G1c", "G-single", "G-nonadjacent", "G2-item"};
+    for (std::uint32_t i = 0; i < history.operations.size(); ++i)
+      UNSCOPED_INFO(describe(history, i));
+    for (const checkers::Finding& finding : verdict.findings)
+      UNSCOPED_INFO(finding.anomaly << ": " << to_text(finding.sentence));
+    const std::initializer_list<std::string_view> all{"G0", "G1c", "G-single", "G-nonadjacent",
+                                                      "G2-item"};
     const bool plain = any_of(all, "");
     const bool process = plain || any_of(all, "-process");
     REQUIRE(any_of({"G0"}, "") == has_cycle(edges.ww));
@@ -147,7 +185,8 @@ TEST_CASE("log rules: a cycle is found exactly where the dependencies have one, 
     REQUIRE((check_log_rules(history, promises).count("G1c") > 0) == has_cycle(edges.wr));
     for (const checkers::AnomalyCount& entry : verdict.counts) ++histories_with[entry.anomaly];
   }
-  for (const std::string_view name : {"G0", "G1c", "G-single", "G1c-process", "G1c-realtime", "G-single-realtime"}) {
+  for (const std::string_view name :
+       {"G0", "G1c", "G-single", "G1c-process", "G1c-realtime", "G-single-realtime"}) {
     INFO(name);
     CHECK(histories_with[std::string(name)] > 20);
   }

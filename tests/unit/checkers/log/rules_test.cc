@@ -21,20 +21,22 @@ struct Trace {
     return {checkers::PartitionIndex(on), offset, value};
   }
   Time tick() { return now += 1ms; }
-  OperationId send(std::int32_t process, const LogRecord& record, Outcome outcome = Outcome::ok, RecordAttributes known = {}) {
-    const OperationId id = recorder.invoke_send(process, tick(), std::span(&record, 1), std::span(&known, 1));
+  OperationId send(std::int32_t process, const LogRecord& record, Outcome outcome = Outcome::ok,
+                   RecordAttributes known = {}) {
+    const OperationId id =
+        recorder.invoke_send(process, tick(), std::span(&record, 1), std::span(&known, 1));
     recorder.complete_send(id, tick(), outcome, std::span(&record.offset, 1));
     return id;
   }
-  OperationId poll(std::int32_t process, const std::vector<LogRecord>& records, std::int64_t end = no_offset,
-                   const std::vector<RecordAttributes>& known = {}) {
+  OperationId poll(std::int32_t process, const std::vector<LogRecord>& records,
+                   std::int64_t end = no_offset, const std::vector<RecordAttributes>& known = {}) {
     const OperationId id = recorder.invoke_poll(process, tick(), end != no_offset);
     if (end != no_offset) recorder.set_exact_end(id, checkers::PartitionIndex(0), end);
     recorder.complete_poll(id, tick(), Outcome::ok, records, {}, known);
     return id;
   }
-  OperationId txn(std::int32_t process, const std::vector<LogRecord>& sent, const std::vector<LogRecord>& polled,
-                  Outcome outcome = Outcome::ok) {
+  OperationId txn(std::int32_t process, const std::vector<LogRecord>& sent,
+                  const std::vector<LogRecord>& polled, Outcome outcome = Outcome::ok) {
     const OperationId id = recorder.invoke_txn(process, tick(), sent);
     recorder.set_group(id, "g");
     std::vector<std::int64_t> offsets;
@@ -44,18 +46,22 @@ struct Trace {
   }
   void subscribe(std::int32_t process) {
     const std::vector<LogRecord> wanted{at(no_offset, 0)};
-    const OperationId id = recorder.invoke_positioning(OperationKind::subscribe, process, tick(), wanted);
+    const OperationId id =
+        recorder.invoke_positioning(OperationKind::subscribe, process, tick(), wanted);
     recorder.set_group(id, "g");
     recorder.complete(id, tick(), Outcome::ok);
   }
-  void rebalance(std::int32_t process, std::int32_t generation, const std::vector<LogRecord>& owned) {
+  void rebalance(std::int32_t process, std::int32_t generation,
+                 const std::vector<LogRecord>& owned) {
     const OperationId id = recorder.invoke_listing(OperationKind::rebalance, process, tick());
     recorder.set_group(id, "g", generation);
     recorder.complete_listing(id, tick(), Outcome::ok, owned);
   }
-  void commit(std::int32_t process, std::int32_t generation, std::int64_t offset, Outcome outcome = Outcome::ok) {
+  void commit(std::int32_t process, std::int32_t generation, std::int64_t offset,
+              Outcome outcome = Outcome::ok) {
     const std::vector<LogRecord> position{at(offset, 0)};
-    const OperationId id = recorder.invoke_positioning(OperationKind::commit, process, tick(), position);
+    const OperationId id =
+        recorder.invoke_positioning(OperationKind::commit, process, tick(), position);
     recorder.set_group(id, "g", generation);
     recorder.complete(id, tick(), outcome);
   }
@@ -64,13 +70,16 @@ struct Trace {
     recorder.set_group(id, "g");
     recorder.complete_listing(id, tick(), Outcome::ok, std::vector<LogRecord>{at(offset, 0)});
   }
-  checkers::Verdict check(const LogPromises& promises = {}) const { return check_log_rules(recorder.history(), promises); }
+  checkers::Verdict check(const LogPromises& promises = {}) const {
+    return check_log_rules(recorder.history(), promises);
+  }
 };
 
 void has_only(const Trace& trace, std::string_view name, const LogPromises& promises = {}) {
   const checkers::Verdict verdict = trace.check(promises);
-  INFO((verdict.findings.empty() ? std::string("nothing")
-                                 : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
+  INFO((verdict.findings.empty()
+            ? std::string("nothing")
+            : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::invalid);
   REQUIRE(verdict.counts.size() == 1);
   CHECK(verdict.counts[0].anomaly == name);
@@ -79,12 +88,16 @@ void has_only(const Trace& trace, std::string_view name, const LogPromises& prom
 
 void is_valid(const Trace& trace, const LogPromises& promises = {}) {
   const checkers::Verdict verdict = trace.check(promises);
-  INFO((verdict.findings.empty() ? std::string() : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
+  INFO((verdict.findings.empty()
+            ? std::string()
+            : verdict.findings[0].anomaly + ": " + to_text(verdict.findings[0].sentence)));
   CHECK(verdict.outcome == checkers::Verdict::Outcome::valid);
   CHECK(verdict.counts.empty());
 }
 
-RecordAttributes keyed(std::int64_t key, bool tombstone = false) { return {.key = key, .tombstone = tombstone}; }
+RecordAttributes keyed(std::int64_t key, bool tombstone = false) {
+  return {.key = key, .tombstone = tombstone};
+}
 RecordAttributes numbered(std::int16_t epoch, std::int32_t sequence) {
   return {.producer = 1, .sequence = sequence, .epoch = epoch};
 }
@@ -104,7 +117,9 @@ TEST_CASE("log rules: key-reordered: records of one key and one producer lie the
   is_valid(other_key, promises);
 }
 
-TEST_CASE("log rules: stale-read: a consumer polls for longer than the bound and is not given what was acknowledged") {
+TEST_CASE(
+    "log rules: stale-read: a consumer polls for longer than the bound and is not given what was "
+    "acknowledged") {
   LogPromises promises;
   promises.recency_bound = 4ms;
   Trace trace;
@@ -118,7 +133,9 @@ TEST_CASE("log rules: stale-read: a consumer polls for longer than the bound and
   has_only(trace, anomaly::stale_read, promises);
 }
 
-TEST_CASE("log rules: write-stall: a partition takes no write for longer than the bound, though there are some to take") {
+TEST_CASE(
+    "log rules: write-stall: a partition takes no write for longer than the bound, though there "
+    "are some to take") {
   LogPromises promises;
   promises.write_bound = 3ms;
   Trace trace;
@@ -137,22 +154,28 @@ TEST_CASE("log rules: write-stall: a partition takes no write for longer than th
   has_only(trace, anomaly::write_stall, promises);  // told once
 }
 
-TEST_CASE("log rules: write-stall: of sends that overlap, the time runs from the last acknowledgement") {
+TEST_CASE(
+    "log rules: write-stall: of sends that overlap, the time runs from the last acknowledgement") {
   LogPromises promises;
   promises.write_bound = 3ms;
   Trace trace;
   std::vector<std::pair<OperationId, LogRecord>> sent;
   for (std::int64_t value = 0; value < 3; ++value) {
     const LogRecord record = Trace::at(value, 10 + value);
-    sent.emplace_back(trace.recorder.invoke_send(static_cast<std::int32_t>(value), trace.tick(), std::span(&record, 1)), record);
+    sent.emplace_back(trace.recorder.invoke_send(static_cast<std::int32_t>(value), trace.tick(),
+                                                 std::span(&record, 1)),
+                      record);
   }
-  for (const auto& [id, record] : sent) trace.recorder.complete_send(id, trace.tick(), Outcome::ok, std::span(&record.offset, 1));
+  for (const auto& [id, record] : sent)
+    trace.recorder.complete_send(id, trace.tick(), Outcome::ok, std::span(&record.offset, 1));
   is_valid(trace, promises);
   promises.write_bound = 2ms;
   has_only(trace, anomaly::write_stall, promises);
 }
 
-TEST_CASE("log rules: slow-produce: more than 1 of 100 sends is slower than the bound, or was never acknowledged") {
+TEST_CASE(
+    "log rules: slow-produce: more than 1 of 100 sends is slower than the bound, or was never "
+    "acknowledged") {
   LogPromises promises;
   promises.produce_p99 = 1ms;
   for (const Outcome slow_outcome : {Outcome::ok, Outcome::indefinite}) {
@@ -162,7 +185,8 @@ TEST_CASE("log rules: slow-produce: more than 1 of 100 sends is slower than the 
       const OperationId id = trace.recorder.invoke_send(1, trace.tick(), std::span(&record, 1));
       trace.now += 10ms;
       trace.recorder.complete_send(id, trace.tick(), slow_outcome,
-                                   slow_outcome == Outcome::ok ? std::span(&record.offset, 1) : std::span<const std::int64_t>());
+                                   slow_outcome == Outcome::ok ? std::span(&record.offset, 1)
+                                                               : std::span<const std::int64_t>());
     };
     for (std::int64_t i = 0; i < 99; ++i) trace.send(1, Trace::at(i, i));
     send_slowly(99);
@@ -181,7 +205,9 @@ TEST_CASE("log rules: split-ownership: two members own a partition in one genera
   has_only(trace, anomaly::split_ownership);
 }
 
-TEST_CASE("log rules: unowned-partition: some time after the last change some member owns every partition") {
+TEST_CASE(
+    "log rules: unowned-partition: some time after the last change some member owns every "
+    "partition") {
   LogPromises promises;
   promises.ownership_bound = 3ms;
   Trace trace;
@@ -190,7 +216,9 @@ TEST_CASE("log rules: unowned-partition: some time after the last change some me
   trace.send(2, Trace::at(0, 10));
   is_valid(trace, promises);
   trace.rebalance(1, 2, {});
-  is_valid(trace, promises);  // This change is not in a checked window yet. Ownership is checked only after the bound has passed.
+  // This change is not in a checked window yet. Ownership is checked only after the bound has
+  // passed.
+  is_valid(trace, promises);
   Trace unowned;
   unowned.subscribe(1);
   unowned.rebalance(1, 1, {});
@@ -276,7 +304,9 @@ TEST_CASE("log rules: readers show whether an indefinite transaction has process
   has_only(trace, anomaly::never_processed, promises);
 }
 
-TEST_CASE("log rules: under member epochs a member owns and commits a partition until another is given it") {
+TEST_CASE(
+    "log rules: under member epochs a member owns and commits a partition until another is given "
+    "it") {
   LogPromises promises;
   promises.member_epoch_groups = {"g"};
   promises.ownership_bound = 5ms;
@@ -291,9 +321,12 @@ TEST_CASE("log rules: under member epochs a member owns and commits a partition 
   has_only(trace, anomaly::zombie_commit, promises);
 }
 
-TEST_CASE("log rules: a producer's sequence appears once, in order, without a gap, and never after a newer epoch") {
+TEST_CASE(
+    "log rules: a producer's sequence appears once, in order, without a gap, and never after a "
+    "newer epoch") {
   const std::vector<LogRecord> two{Trace::at(0, 10), Trace::at(1, 11)};
-  const auto check = [&](RecordAttributes first, RecordAttributes second, std::string_view name, std::int64_t second_offset = 1) {
+  const auto check = [&](RecordAttributes first, RecordAttributes second, std::string_view name,
+                         std::int64_t second_offset = 1) {
     Trace trace;
     std::vector<LogRecord> records = two;
     records[1].offset = second_offset;
@@ -320,7 +353,9 @@ TEST_CASE("log rules: a producer's sequence appears once, in order, without a ga
   is_valid(deleted);
 }
 
-TEST_CASE("log rules: torn-transaction: a part of an indefinite transaction was read, another is not there in the end") {
+TEST_CASE(
+    "log rules: torn-transaction: a part of an indefinite transaction was read, another is not "
+    "there in the end") {
   Trace trace;
   trace.txn(1, {Trace::at(no_offset, 10), Trace::at(no_offset, 11, 1)}, {}, Outcome::indefinite);
   trace.poll(2, {Trace::at(0, 11, 1)});
@@ -332,7 +367,8 @@ TEST_CASE("log rules: torn-transaction: a part of an indefinite transaction was 
   has_only(trace, anomaly::torn_transaction);
 }
 
-TEST_CASE("log rules: read-beyond-lso: a committed read goes past a transaction that is still open") {
+TEST_CASE(
+    "log rules: read-beyond-lso: a committed read goes past a transaction that is still open") {
   for (const bool open : {false, true}) {
     Trace trace;
     const std::vector<LogRecord> sent{Trace::at(0, 10)};
@@ -350,7 +386,9 @@ TEST_CASE("log rules: read-beyond-lso: a committed read goes past a transaction 
   }
 }
 
-TEST_CASE("log rules: deleted-early: only what is old, or far enough from the log end, or was asked to go, may be gone") {
+TEST_CASE(
+    "log rules: deleted-early: only what is old, or far enough from the log end, or was asked to "
+    "go, may be gone") {
   Trace trace;
   trace.send(1, Trace::at(0, 10), Outcome::ok, {.bytes = 10});
   trace.send(1, Trace::at(1, 11), Outcome::ok, {.bytes = 10});
@@ -395,7 +433,8 @@ TEST_CASE("log rules: compaction keeps the last of each key, and a tombstone for
 
 TEST_CASE("log rules: G1c is a failure among reads, with writes cycles are told and normal") {
   Trace trace;
-  const OperationId first = trace.recorder.invoke_txn(1, trace.tick(), std::vector<LogRecord>{Trace::at(0, 10)});
+  const OperationId first =
+      trace.recorder.invoke_txn(1, trace.tick(), std::vector<LogRecord>{Trace::at(0, 10)});
   trace.txn(2, {Trace::at(0, 20, 1)}, {Trace::at(0, 10)});
   Trace one_way = trace;
   one_way.recorder.complete_txn(first, trace.tick(), Outcome::ok, std::vector<std::int64_t>{0}, {});
@@ -406,7 +445,8 @@ TEST_CASE("log rules: G1c is a failure among reads, with writes cycles are told 
                               std::vector<LogRecord>{Trace::at(0, 20, 1)});
   has_only(trace, "G1c", promises);
   CHECK(to_text(trace.check(promises).findings[0].sentence) ==
-        "op 0 sent value 10 to t-0, which op 1 read; op 1 sent value 20 to t-1, which op 0 read: a cycle");
+        "op 0 sent value 10 to t-0, which op 1 read; op 1 sent value 20 to t-1, which op 0 read: a "
+        "cycle");
   promises.dependencies = Dependencies::writes;
   promises.tolerated = cycles_normal_with_writes();
   const checkers::Verdict told = trace.check(promises);

@@ -14,16 +14,20 @@ constexpr std::int32_t the_consumer = 1;
 
 Time at_ms(int ms) { return Time(ms * 1ms); }
 
-// One partition. A record's value is its offset, unless a test says otherwise. Operations are added in the order of their times.
+// One partition. A record's value is its offset, unless a test says otherwise. Operations are added
+// in the order of their times.
 struct Clients {
-  void send(int from, int until, std::int64_t value, Outcome outcome = Outcome::ok, Acks acks = Acks::all) {
-    const OperationId id = recorder.invoke_send(the_producer, at_ms(from), std::vector{LogRecord{partition, no_offset, value}});
+  void send(int from, int until, std::int64_t value, Outcome outcome = Outcome::ok,
+            Acks acks = Acks::all) {
+    const OperationId id = recorder.invoke_send(
+        the_producer, at_ms(from), std::vector{LogRecord{partition, no_offset, value}});
     recorder.set_acks(id, acks);
     const bool has_offset = outcome == Outcome::ok && acks != Acks::none;
     recorder.complete_send(id, at_ms(until), outcome, std::vector{has_offset ? value : no_offset});
   }
   void position(OperationKind kind, int at, std::int32_t process, std::int64_t offset = no_offset) {
-    const OperationId id = recorder.invoke_positioning(kind, process, at_ms(at), std::vector{LogRecord{partition, offset}});
+    const OperationId id = recorder.invoke_positioning(kind, process, at_ms(at),
+                                                       std::vector{LogRecord{partition, offset}});
     if (kind == OperationKind::subscribe) recorder.set_group(id, "group");
     recorder.complete(id, at_ms(at), Outcome::ok);
   }
@@ -33,8 +37,8 @@ struct Clients {
     recorder.complete_listing(id, at_ms(at), Outcome::ok, std::vector{LogRecord{partition}});
   }
   /// `values` lie from `offset` on.
-  OperationId poll(int at, std::int32_t process, std::int64_t offset, const std::vector<std::int64_t>& values,
-                   bool final = false) {
+  OperationId poll(int at, std::int32_t process, std::int64_t offset,
+                   const std::vector<std::int64_t>& values, bool final = false) {
     std::vector<LogRecord> records;
     for (const std::int64_t value : values) records.push_back({partition, offset++, value});
     const OperationId id = recorder.invoke_poll(process, at_ms(at), final);
@@ -95,7 +99,9 @@ TEST_CASE("service: a send with acks=0 counts as acknowledged only if its record
   CHECK(clients.service().end_to_end_latency.samples == 0);
 }
 
-TEST_CASE("service: an isolated leader that acknowledges is no outage of writes, but one of reads that ends") {
+TEST_CASE(
+    "service: an isolated leader that acknowledges is no outage of writes, but one of reads that "
+    "ends") {
   Clients clients;
   clients.position(OperationKind::assign, 0, the_consumer);
   for (const int i : {1, 2, 3}) clients.send(i * 1000, i * 1000 + 1, i, Outcome::ok, Acks::leader);
@@ -140,7 +146,8 @@ TEST_CASE("service: a consumer without a group waits for nothing after its death
   CHECK(clients.service().read_outage == 0ms);
 }
 
-TEST_CASE("service: a second copy is a duplicate and is not reordered, while an overtaken record is") {
+TEST_CASE(
+    "service: a second copy is a duplicate and is not reordered, while an overtaken record is") {
   Clients clients;
   for (const int i : {0, 1, 2, 3}) clients.send(i, i + 1, i, Outcome::indefinite);
   clients.read_all({0, 1, 0, 3, 2, 0});
@@ -155,7 +162,9 @@ TEST_CASE("examined: a rule counts what it applies to, and nothing without its p
   clients.send(2, 3, 2);
   const auto count = [&](std::string_view rule, const LogPromises& promises = {}) {
     const std::vector<Examined> sets = examined_in(clients.recorder.history(), promises);
-    return std::ranges::find_if(sets, [&](const Examined& set) { return std::ranges::count(set.rules, rule) > 0; })->count;
+    return std::ranges::find_if(
+               sets, [&](const Examined& set) { return std::ranges::count(set.rules, rule) > 0; })
+        ->count;
   };
   CHECK(count(anomaly::lost_write) == 2);
   CHECK(count(anomaly::aborted_read) == 1);

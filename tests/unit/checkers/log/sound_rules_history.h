@@ -83,28 +83,38 @@ class SoundRules {
     }
   }
 
-  void append(std::uint32_t p, std::int64_t value, const Known& known) { log_[p].push_back({value, known}); }
+  void append(std::uint32_t p, std::int64_t value, const Known& known) {
+    log_[p].push_back({value, known});
+  }
 
   // Sends the next sequence, as a correct producer does. Some sends get no response.
   void send(std::int32_t process, std::uint32_t p) {
-    Known known{.key = random_.between(std::int64_t{0}, std::int64_t{2}), .producer = process, .epoch = 0, .bytes = 10};
+    Known known{.key = random_.between(std::int64_t{0}, std::int64_t{2}),
+                .producer = process,
+                .epoch = 0,
+                .bytes = 10};
     known.sequence = next_sequence_[{process, p}];
     const std::uint64_t sample = random_.below(8);
     const Outcome unsuccessful = sample < 7 ? Outcome::indefinite : Outcome::fail;
     const Outcome outcome = sample < 6 || log_[0].empty() ? Outcome::ok : unsuccessful;
-    const bool appended = outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
+    const bool appended =
+        outcome == Outcome::ok || (outcome == Outcome::indefinite && random_.chance({1, 2}));
     if (appended) ++next_sequence_[{process, p}];
     send_as(process, p, known, outcome, appended);
   }
 
-  void send_as(std::int32_t process, std::uint32_t p, const Known& known, Outcome outcome = Outcome::ok, bool appended = true) {
-    const LogRecord record = at(p, outcome == Outcome::ok ? end(p) : checkers::no_offset, next_value_++);
-    const checkers::OperationId id = recorder_.invoke_send(process, tick(), std::span(&record, 1), std::span(&known, 1));
+  void send_as(std::int32_t process, std::uint32_t p, const Known& known,
+               Outcome outcome = Outcome::ok, bool appended = true) {
+    const LogRecord record =
+        at(p, outcome == Outcome::ok ? end(p) : checkers::no_offset, next_value_++);
+    const checkers::OperationId id =
+        recorder_.invoke_send(process, tick(), std::span(&record, 1), std::span(&known, 1));
     if (appended) append(p, record.value, known);
     recorder_.complete_send(id, tick(), outcome, std::span(&record.offset, 1));
   }
 
-  checkers::OperationId poll_of(std::int32_t process, const std::vector<LogRecord>& records, bool committed = false) {
+  checkers::OperationId poll_of(std::int32_t process, const std::vector<LogRecord>& records,
+                                bool committed = false) {
     const checkers::OperationId id = recorder_.invoke_poll(process, tick());
     if (committed) recorder_.set_read_committed(id);
     recorder_.complete_poll(id, tick(), Outcome::ok, records, {}, known_of(records));
@@ -113,7 +123,8 @@ class SoundRules {
   std::vector<Known> known_of(const std::vector<LogRecord>& records) const {
     std::vector<Known> known;
     for (const LogRecord& record : records)
-      known.push_back(log_[record.partition.value()][static_cast<std::size_t>(record.offset)].known);
+      known.push_back(
+          log_[record.partition.value()][static_cast<std::size_t>(record.offset)].known);
     return known;
   }
 
@@ -123,7 +134,8 @@ class SoundRules {
     for (std::uint32_t p = 0; p < 2; ++p) take(p, position_[{process, p}], at_most, records);
     poll_of(process, records);
   }
-  void take(std::uint32_t p, std::int64_t& position, std::uint64_t at_most, std::vector<LogRecord>& records) const {
+  void take(std::uint32_t p, std::int64_t& position, std::uint64_t at_most,
+            std::vector<LogRecord>& records) const {
     for (; at_most > 0 && position < end(p); --at_most, ++position)
       records.push_back(at(p, position, log_[p][static_cast<std::size_t>(position)].value));
   }
@@ -135,7 +147,8 @@ class SoundRules {
     if (outcome == Outcome::ok) processed_[p] = position;
     process_these(member, polled, outcome);
   }
-  void process_these(std::int32_t member, const std::vector<LogRecord>& polled, Outcome outcome = Outcome::ok) {
+  void process_these(std::int32_t member, const std::vector<LogRecord>& polled,
+                     Outcome outcome = Outcome::ok) {
     const checkers::OperationId id = recorder_.invoke_txn(member, tick(), {});
     recorder_.set_group(id, "g", generation_);
     recorder_.complete_txn(id, tick(), outcome, {}, polled, {}, known_of(polled));
@@ -143,7 +156,8 @@ class SoundRules {
 
   void subscribe(std::int32_t member) {
     const std::vector<LogRecord> wanted{at(0, checkers::no_offset), at(1, checkers::no_offset)};
-    const checkers::OperationId id = recorder_.invoke_positioning(Kind::subscribe, member, tick(), wanted);
+    const checkers::OperationId id =
+        recorder_.invoke_positioning(Kind::subscribe, member, tick(), wanted);
     recorder_.set_group(id, "g");
     recorder_.complete(id, tick(), Outcome::ok);
   }
@@ -161,7 +175,8 @@ class SoundRules {
   void commit(std::int32_t member, std::int32_t generation, std::int64_t offset) {
     committed_ = offset;
     const std::vector<LogRecord> position{at(0, offset)};
-    const checkers::OperationId id = recorder_.invoke_positioning(Kind::commit, member, tick(), position);
+    const checkers::OperationId id =
+        recorder_.invoke_positioning(Kind::commit, member, tick(), position);
     recorder_.set_group(id, "g", generation);
     recorder_.complete(id, tick(), Outcome::ok);
   }
@@ -188,7 +203,8 @@ class SoundRules {
       break_sequence(name);
     } else if (name == anomaly::torn_transaction || name == anomaly::read_beyond_lso) {
       break_transaction(name);
-    } else if (name.find("commit") != std::string_view::npos || name.find("owne") != std::string_view::npos) {
+    } else if (name.find("commit") != std::string_view::npos ||
+               name.find("owne") != std::string_view::npos) {
       break_group(name);
     } else if (name.find("processed") != std::string_view::npos) {
       break_processing(name);
@@ -205,7 +221,8 @@ class SoundRules {
       append(0, second.value, key);
       append(0, first.value, key);
       for (const LogRecord& record : {first, second}) {
-        const checkers::OperationId id = recorder_.invoke_send(1, tick(), std::span(&record, 1), std::span(&key, 1));
+        const checkers::OperationId id =
+            recorder_.invoke_send(1, tick(), std::span(&record, 1), std::span(&key, 1));
         recorder_.complete_send(id, tick(), Outcome::ok, std::span(&record.offset, 1));
       }
     } else {
@@ -230,7 +247,8 @@ class SoundRules {
   }
 
   void break_transaction(std::string_view name) {
-    const std::vector<LogRecord> sent{at(0, checkers::no_offset, next_value_), at(1, checkers::no_offset, next_value_ + 1)};
+    const std::vector<LogRecord> sent{at(0, checkers::no_offset, next_value_),
+                                      at(1, checkers::no_offset, next_value_ + 1)};
     next_value_ += 2;
     const checkers::OperationId id = recorder_.invoke_txn(8, tick(), sent);
     const std::int64_t position = end(0);
@@ -244,7 +262,8 @@ class SoundRules {
     send_as(1, 0, Known{});
     poll_of(7, {at(0, position + 1, log_[0].back().value)}, true);
     recorder_.set_decided(id);
-    recorder_.complete_txn(id, tick(), Outcome::ok, std::vector<std::int64_t>{position, end(1) - 1}, {});
+    recorder_.complete_txn(id, tick(), Outcome::ok, std::vector<std::int64_t>{position, end(1) - 1},
+                           {});
   }
 
   void break_group(std::string_view name) {
@@ -303,7 +322,8 @@ class SoundRules {
   checkers::HistoryRecorder recorder_;
   Time now_{};
   std::array<std::vector<Entry>, 2> log_;
-  std::map<std::pair<std::int32_t, std::uint32_t>, std::int32_t> next_sequence_;  // by process and partition
+  /// by process and partition
+  std::map<std::pair<std::int32_t, std::uint32_t>, std::int32_t> next_sequence_;
   std::map<std::pair<std::int32_t, std::uint32_t>, std::int64_t> position_;
   std::array<std::int64_t, 2> processed_{};
   std::int64_t committed_ = 0;

@@ -19,28 +19,39 @@ Observation one_process_with(std::deque<Exchange> exchanges) {
 }
 
 Exchange produce_one(std::int32_t sequence, ErrorCode error) {
-  return {.api = ApiKey::produce, .batches = {{"out-0", 7, 0, sequence, {checkers::OutputRecord()}, error}}};
+  return {.api = ApiKey::produce,
+          .batches = {{"out-0", 7, 0, sequence, {checkers::OutputRecord()}, error}}};
 }
 
-std::string_view mistake_in(const std::optional<Explanation>& explanation) { return explanation ? explanation->mistake : ""; }
+std::string_view mistake_in(const std::optional<Explanation>& explanation) {
+  return explanation ? explanation->mistake : "";
+}
 
 }  // namespace
 
-TEST_CASE("library errors: a sequence number is skipped only if no batch has had the one before it") {
+TEST_CASE(
+    "library errors: a sequence number is skipped only if no batch has had the one before it") {
   const Exchange first = produce_one(0, ErrorCode::none);
   const Exchange refused = produce_one(1, ErrorCode::not_enough_replicas);
   const Exchange third = produce_one(2, ErrorCode::out_of_order_sequence_number);
 
-  CHECK(mistake_in(find_library_error(one_process_with({first, third}))) == mistakes::skipped_sequence.id);
+  CHECK(mistake_in(find_library_error(one_process_with({first, third}))) ==
+        mistakes::skipped_sequence.id);
   CHECK(mistake_in(find_library_error(one_process_with({first, refused, third}))).empty());
 }
 
-TEST_CASE("library errors: an abort is wrong only after a commit that has taken effect without a response") {
+TEST_CASE(
+    "library errors: an abort is wrong only after a commit that has taken effect without a "
+    "response") {
   const Exchange unanswered{.api = ApiKey::end_txn, .was_carried_out = true, .commits = true};
-  const Exchange refused{.api = ApiKey::end_txn, .responded = Time(), .error = ErrorCode::not_coordinator, .commits = true};
+  const Exchange refused{.api = ApiKey::end_txn,
+                         .responded = Time(),
+                         .error = ErrorCode::not_coordinator,
+                         .commits = true};
   const Exchange abort{.api = ApiKey::end_txn};
 
-  CHECK(mistake_in(find_library_error(one_process_with({unanswered, abort}))) == mistakes::abort_after_commit.id);
+  CHECK(mistake_in(find_library_error(one_process_with({unanswered, abort}))) ==
+        mistakes::abort_after_commit.id);
   CHECK(mistake_in(find_library_error(one_process_with({refused, abort}))).empty());
 }
 
@@ -48,7 +59,8 @@ TEST_CASE("library errors: a forgotten OffsetFetch is a stall, unless the librar
   const Exchange failed{.api = ApiKey::offset_fetch, .error = ErrorCode::not_coordinator};
   const Exchange repeated{.api = ApiKey::offset_fetch};
 
-  CHECK(mistake_in(find_forgotten_offset_fetch(one_process_with({failed}))) == mistakes::lost_offset_fetch.id);
+  CHECK(mistake_in(find_forgotten_offset_fetch(one_process_with({failed}))) ==
+        mistakes::lost_offset_fetch.id);
   CHECK(mistake_in(find_forgotten_offset_fetch(one_process_with({failed, repeated}))).empty());
   CHECK(mistake_in(find_unavoidable_standstill(one_process_with({failed}))).empty());
 }

@@ -18,13 +18,20 @@ std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol
   using namespace protocol;
   WireLog::Message request = request_of(api).make();
   WireLog::Message response = response_of(api).make();
-  if (api == ApiKey::produce) message_as<ProduceRequest>(request).topic_data.emplace_back().partition_data.resize(1);
-  if (api == ApiKey::offset_commit) message_as<OffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
-  if (api == ApiKey::txn_offset_commit) message_as<TxnOffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
-  if (api == ApiKey::add_partitions_to_txn) message_as<AddPartitionsToTxnRequest>(request).v3_and_below_topics = {{"t", {0}}};
-  if (api == ApiKey::fetch) message_as<FetchResponse>(response).responses.emplace_back().partitions.resize(1);
-  if (api == ApiKey::list_offsets) message_as<ListOffsetsResponse>(response).topics.emplace_back().partitions.resize(1);
-  if (api == ApiKey::offset_fetch) message_as<OffsetFetchResponse>(response).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::produce)
+    message_as<ProduceRequest>(request).topic_data.emplace_back().partition_data.resize(1);
+  if (api == ApiKey::offset_commit)
+    message_as<OffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::txn_offset_commit)
+    message_as<TxnOffsetCommitRequest>(request).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::add_partitions_to_txn)
+    message_as<AddPartitionsToTxnRequest>(request).v3_and_below_topics = {{"t", {0}}};
+  if (api == ApiKey::fetch)
+    message_as<FetchResponse>(response).responses.emplace_back().partitions.resize(1);
+  if (api == ApiKey::list_offsets)
+    message_as<ListOffsetsResponse>(response).topics.emplace_back().partitions.resize(1);
+  if (api == ApiKey::offset_fetch)
+    message_as<OffsetFetchResponse>(response).topics.emplace_back().partitions.resize(1);
   if (api == ApiKey::offset_for_leader_epoch)
     message_as<OffsetForLeaderEpochResponse>(response).topics.emplace_back().partitions.resize(1);
   return {std::move(request), std::move(response)};
@@ -34,7 +41,8 @@ std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol
 
 TEST_CASE("programs: silence alone does not end a run") {
   using enum Completion;
-  const WaitLimits limits{.surplus = 2s, .retry = 70s, .commit = 75s, .send = 310s, .standstill = 115s, .stall = 330s};
+  const WaitLimits limits{
+      .surplus = 2s, .retry = 70s, .commit = 75s, .send = 310s, .standstill = 115s, .stall = 330s};
   struct Row {
     const char* situation;
     ProgramStatus status;
@@ -46,21 +54,33 @@ TEST_CASE("programs: silence alone does not end a run") {
   };
   const Row rows[] = {
       {"it has exited for good", {.has_finished = true}, done},
-      {"input is still to come", {.has_consumed_input = true, .has_all_output = true, .silence = 1h}, working},
-      {"it holds records that it has not committed", with_input({.silence = 320s, .standstill = 320s}), working},
-      {"it never writes them", with_input({.silence = 330s, .standstill = 330s}), stalled},
-      {"a committed record may still be sent", with_input({.has_consumed_input = true, .silence = 300s}), working},
-      {"the timeout of that send has passed", with_input({.has_consumed_input = true, .silence = 310s}), done},
-      {"only a dead process had that record", with_input({.has_consumed_input = true, .may_hold_records = false, .silence = 70s}),
-       done},
-      {"all is there", with_input({.has_consumed_input = true, .has_all_output = true}), done},
-      {"a copy may follow", with_input({.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true}), working},
-      {"a retry may follow",
-       with_input(
-           {.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true, .may_send_again = true, .silence = 60s}),
+      {"input is still to come",
+       {.has_consumed_input = true, .has_all_output = true, .silence = 1h},
        working},
-      {"only the last commit is missing", with_input({.has_all_output = true, .silence = 75s, .standstill = 75s}), done},
-      {"it repeats its work for ever", with_input({.has_all_output = true, .silence = 1s, .standstill = 330s}), stalled},
+      {"it holds records that it has not committed",
+       with_input({.silence = 320s, .standstill = 320s}), working},
+      {"it never writes them", with_input({.silence = 330s, .standstill = 330s}), stalled},
+      {"a committed record may still be sent",
+       with_input({.has_consumed_input = true, .silence = 300s}), working},
+      {"the timeout of that send has passed",
+       with_input({.has_consumed_input = true, .silence = 310s}), done},
+      {"only a dead process had that record",
+       with_input({.has_consumed_input = true, .may_hold_records = false, .silence = 70s}), done},
+      {"all is there", with_input({.has_consumed_input = true, .has_all_output = true}), done},
+      {"a copy may follow",
+       with_input({.has_consumed_input = true, .has_all_output = true, .forbids_surplus = true}),
+       working},
+      {"a retry may follow",
+       with_input({.has_consumed_input = true,
+                   .has_all_output = true,
+                   .forbids_surplus = true,
+                   .may_send_again = true,
+                   .silence = 60s}),
+       working},
+      {"only the last commit is missing",
+       with_input({.has_all_output = true, .silence = 75s, .standstill = 75s}), done},
+      {"it repeats its work for ever",
+       with_input({.has_all_output = true, .silence = 1s, .standstill = 330s}), stalled},
   };
   for (const Row& row : rows) {
     INFO(row.situation);
@@ -68,13 +88,17 @@ TEST_CASE("programs: silence alone does not end a run") {
   }
 }
 
-TEST_CASE("programs: the schedule writes each record once, and keeps the last one for the time after the faults") {
+TEST_CASE(
+    "programs: the schedule writes each record once, and keeps the last one for the time after the "
+    "faults") {
   for (const std::size_t records : {1u, 2u, 3u, 11u, 120u, 100'000u}) {
     CAPTURE(records);
-    const std::vector<InputStep> steps = default_schedule(records, {.period = 5s, .commit_lead = 100ms}, 400s);
+    const std::vector<InputStep> steps =
+        default_schedule(records, {.period = 5s, .commit_lead = 100ms}, 400s);
     CHECK(steps.back().end == records);
     CHECK(std::ranges::adjacent_find(steps, std::greater_equal(), &InputStep::end) == steps.end());
-    CHECK(std::ranges::count(steps, InputStep::Cue::end_of_faults, &InputStep::cue) == (records > 1 ? 1 : 0));
+    CHECK(std::ranges::count(steps, InputStep::Cue::end_of_faults, &InputStep::cue) ==
+          (records > 1 ? 1 : 0));
     CHECK(schedule_over(records, 2s).back().end == records);
   }
 }
@@ -83,7 +107,8 @@ TEST_CASE("programs: the duration of the faults does not change the input before
   const std::vector<InputStep> short_run = default_schedule(120, {}, 1s);
   const std::vector<InputStep> long_run = default_schedule(120, {}, 400s);
   for (std::size_t i = 0; short_run.at(i).end <= records_before_faults(120) + 1; ++i)
-    CHECK(std::pair(short_run[i].time, short_run[i].end) == std::pair(long_run.at(i).time, long_run.at(i).end));
+    CHECK(std::pair(short_run[i].time, short_run[i].end) ==
+          std::pair(long_run.at(i).time, long_run.at(i).end));
 }
 
 TEST_CASE("programs: a burst comes just before the next commit that is far enough away") {
@@ -110,9 +135,12 @@ TEST_CASE("programs: only a program that holds records back has a batch") {
 }
 
 TEST_CASE("programs: by default only a JoinGroup tells a member that its coordinator is loading") {
-  CHECK(!find_injected_error(protocol::ApiKey::join_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
-  CHECK(find_injected_error(protocol::ApiKey::sync_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
-  CHECK(find_injected_error(protocol::ApiKey::heartbeat, "COORDINATOR_LOAD_IN_PROGRESS") == nullptr);
+  CHECK(
+      !find_injected_error(protocol::ApiKey::join_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(
+      find_injected_error(protocol::ApiKey::sync_group, "COORDINATOR_LOAD_IN_PROGRESS")->is_fatal);
+  CHECK(find_injected_error(protocol::ApiKey::heartbeat, "COORDINATOR_LOAD_IN_PROGRESS") ==
+        nullptr);
 }
 
 TEST_CASE("programs: each error code of the table is in the response that is made for it") {

@@ -22,25 +22,29 @@ Program program_with_output() {
 
 Identity identity_of_inputs() {
   const auto ids = std::make_shared<InputIds>();
-  for (std::size_t input = 0; input < input_count; ++input) ids->add_generated(input, id_of_input(input));
+  for (std::size_t input = 0; input < input_count; ++input)
+    ids->add_generated(input, id_of_input(input));
   return Identity::of(program_with_output(), ids).value();
 }
 
-/// In each form, @ is the id of an input, # its number, and ~ something that changes from run to run.
+/// In each form, @ is the id of an input, # its number, and ~ something that changes from run to
+/// run.
 Comparison comparison_for(const std::vector<std::string>& forms) {
   std::vector<WrittenRecord> runs[2];
   std::size_t noise = 0;
   for (std::vector<WrittenRecord>& run : runs) {
     for (std::size_t index = 0; index < input_count * forms.size(); ++index) {
       const std::size_t input = index / forms.size();
-      const std::map<char, std::string> texts{
-          {'@', id_of_input(input)}, {'#', std::to_string(100 + input)}, {'~', std::to_string(noise += 7)}};
+      const std::map<char, std::string> texts{{'@', id_of_input(input)},
+                                              {'#', std::to_string(100 + input)},
+                                              {'~', std::to_string(noise += 7)}};
       std::string& value = run.emplace_back(WrittenRecord{"out", "", ""}).value;
       for (const char letter : forms[index % forms.size()])
         value += texts.contains(letter) ? texts.at(letter) : std::string(1, letter);
     }
   }
-  return with_comparisons(identity_of_inputs(), program_with_output(), {runs[0], runs[1], input_count, true})
+  return with_comparisons(identity_of_inputs(), program_with_output(),
+                          {runs[0], runs[1], input_count, true})
       .comparisons.at("out");
 }
 
@@ -72,7 +76,8 @@ TEST_CASE("records: the strictest comparison is taken that still tells the recor
   CHECK(comparison_for({R"({"id": #, "order": "@"})"}).ignored == Ignored{"/id"});
   CHECK(comparison_for({R"({"order_id": #, "at": ~})"}).ignored == Ignored{"/at"});
   CHECK(comparison_for({"@ paid at 12:00:00.~"}).ignores_times);
-  CHECK(comparison_for({R"({"order": "@", "updated_at": null})"}).ignored == Ignored{"/updated_at"});
+  CHECK(comparison_for({R"({"order": "@", "updated_at": null})"}).ignored ==
+        Ignored{"/updated_at"});
   CHECK(comparison_for({"\x0c@~"}).unit == Comparison::Unit::each_input);
 
   CHECK(comparison_text(comparison_for({R"({"at": ~, "state": "paid"})"})).empty());
@@ -91,7 +96,9 @@ TEST_CASE("records: the id of a file's record is found as a whole word, or after
   CHECK(ids.all_in("order-123 costs 995").empty());
 }
 
-TEST_CASE("records: an input is lost exactly if it obliges, is missing somewhere, and is no dead letter") {
+TEST_CASE(
+    "records: an input is lost exactly if it obliges, is missing somewhere, and is no dead "
+    "letter") {
   rc::prop("for any fate of each input", [] {
     Observation baseline(identity_of_inputs());
     Observation seen(identity_of_inputs());
@@ -100,8 +107,10 @@ TEST_CASE("records: an input is lost exactly if it obliges, is missing somewhere
     std::size_t lost = 0;
 
     for (std::size_t input = 0; input < input_count; ++input) {
-      const auto [is_confirmed, has_row, has_event, is_dead] = *rc::gen::arbitrary<std::array<bool, 4>>();
-      for (const char* output : {"rows", "events"}) baseline.add_written({output, "", id_of_input(input)});
+      const auto [is_confirmed, has_row, has_event, is_dead] =
+          *rc::gen::arbitrary<std::array<bool, 4>>();
+      for (const char* output : {"rows", "events"})
+        baseline.add_written({output, "", id_of_input(input)});
       if (has_row) seen.add_written({"rows", "", id_of_input(input)});
       if (has_event) seen.add_written({"events", "", id_of_input(input)});
       if (is_dead) seen.add_written({"dead", "", "failed: " + id_of_input(input)});

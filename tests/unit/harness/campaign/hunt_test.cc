@@ -44,13 +44,17 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every p
   for (const harness::Scenario& profile : built_in_profiles(application_system())) {
     for (const auto sample : {sample_random, sample_swarm}) {
       Attempt attempt = sample(profile, random.next());
-      for (int i = 0; i < 5; ++i) attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
-      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario), application_system()) == attempt.scenario);
+      for (int i = 0; i < 5; ++i)
+        attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
+      CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario),
+                                   application_system()) == attempt.scenario);
     }
   }
 }
 
-TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and none that destroys data") {
+TEST_CASE(
+    "hunt: a scenario without faults gets the usual ones that suit it, and none that destroys "
+    "data") {
   for (const char* more : {"", "group = [{ name = 'readers' }]\nliveness.write_stall = '1s'"}) {
     const harness::Scenario fault_free = small_profile(more);
     REQUIRE_FALSE(has_faults(fault_free));
@@ -58,14 +62,17 @@ TEST_CASE("hunt: a scenario without faults gets the usual ones that suit it, and
     kafka_system().add_usual_faults(profile);
     CHECK(harness::scenario_from(harness::write_scenario(profile)) == profile);
     CHECK_FALSE(profile.system->promises_timing(profile));
-    CHECK(profile.chaos.families.contains("kill_coordinator") == !spec_of(fault_free).groups.empty());
+    CHECK(profile.chaos.families.contains("kill_coordinator") ==
+          !spec_of(fault_free).groups.empty());
     const std::vector<harness::FaultSpec> faults = sample_random(profile, 1).scenario.faults;
     CHECK_FALSE(faults.empty());
     CHECK(std::ranges::none_of(faults, harness::destroys_data, &harness::FaultSpec::kind));
   }
 }
 
-TEST_CASE("hunt: mutations keep a stated fault single and in its range, and families in their time and on their node") {
+TEST_CASE(
+    "hunt: mutations keep a stated fault single and in its range, and families in their time and "
+    "on their node") {
   const harness::Scenario profile = small_profile(R"(
     fault = [{ at = ["100ms", "200ms"], kind = "power_loss" }]
     chaos = { from = "300ms", until = "700ms", kill = { every = "200ms", node = "broker-1" } })");
@@ -74,12 +81,14 @@ TEST_CASE("hunt: mutations keep a stated fault single and in its range, and fami
   std::set<Duration> times;
   for (int i = 0; i < 50; ++i) {
     attempt = mutate(profile, attempt, 20ms * i, {}, random);
-    REQUIRE(std::ranges::count(attempt.scenario.faults, harness::FaultKind::power_loss, &harness::FaultSpec::kind) == 1);
+    REQUIRE(std::ranges::count(attempt.scenario.faults, harness::FaultKind::power_loss,
+                               &harness::FaultSpec::kind) == 1);
     for (const harness::FaultSpec& fault : attempt.scenario.faults) {
       const Duration at = fault.at.low;
       times.insert(at);
-      REQUIRE((fault.kind == harness::FaultKind::kill ? at >= 300ms && at < 700ms && fault.node == "broker-1"
-                                                      : at >= 100ms && at <= 200ms));
+      REQUIRE((fault.kind == harness::FaultKind::kill
+                   ? at >= 300ms && at < 700ms && fault.node == "broker-1"
+                   : at >= 100ms && at <= 200ms));
     }
   }
   CHECK(times.size() > 20);
@@ -87,7 +96,8 @@ TEST_CASE("hunt: mutations keep a stated fault single and in its range, and fami
 
 TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
   Corpus corpus({}, small_profile());
-  for (std::uint64_t seed = 1; seed < 200; ++seed) REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}).has_value());
+  for (std::uint64_t seed = 1; seed < 200; ++seed)
+    REQUIRE(corpus.offer({{}, seed}, {{1, 1s}}).has_value());
   REQUIRE(corpus.offer({{}, 200}, {{1, 1s}, {2, 2s}}).has_value());
   CHECK(corpus.size() == 2);
   RandomStream random(1);
@@ -96,7 +106,9 @@ TEST_CASE("hunt: the corpus keeps what is new, and prefers what is rare") {
   CHECK(rare > 80);
 }
 
-TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but not by a common consequence") {
+TEST_CASE(
+    "hunt: a failure joins the cause that has shown its first symptom, but not by a common "
+    "consequence") {
   Tally tally;
   CHECK(tally.add(cause_with({"replicas-differ", "lost-write"})));
   CHECK_FALSE(tally.add(cause_with({"lost-write"})));
@@ -106,13 +118,16 @@ TEST_CASE("hunt: a failure joins the cause that has shown its first symptom, but
   CHECK_FALSE(tally_from_json(tally_json(tally)).has_value());
 }
 
-TEST_CASE("hunt: two causes become one when a later failure of the first shows the symptom of the second") {
+TEST_CASE(
+    "hunt: two causes become one when a later failure of the first shows the symptom of the "
+    "second") {
   Tally tally;
   CHECK(tally.add(cause_with({"member-lacks-committed"})));
   CHECK(tally.add(cause_with({"lost-write"})));
   CHECK_FALSE(tally.add(cause_with({"member-lacks-committed", "lost-write"})));
   REQUIRE(tally.causes.size() == 1);
-  CHECK(tally.causes.front().failures == std::map<std::string, std::uint64_t>{{"lost-write", 1}, {"member-lacks-committed", 2}});
+  CHECK(tally.causes.front().failures ==
+        std::map<std::string, std::uint64_t>{{"lost-write", 1}, {"member-lacks-committed", 2}});
 }
 
 TEST_CASE("hunt: the same options give the same hunt, and another shard another") {
@@ -139,7 +154,9 @@ TEST_CASE("hunt: a forked branch reaches what its scenario reaches from the star
 TEST_CASE("probes: a fault waits for its probe, and hits its actor or its subject once") {
   std::vector<std::string> affected;
   harness::RunOptions options;
-  options.on_injection = [&](const harness::FaultSpec&, const std::string& node) { affected.push_back(node); };
+  options.on_injection = [&](const harness::FaultSpec&, const std::string& node) {
+    affected.push_back(node);
+  };
   harness::run_scenario(small_profile(R"(fault = [
     { at = "0s", kind = "pause", when = "broker_registers", node = "actor", delay = "1ms" },
     { at = "0s", kind = "kill", when = "broker_registers", node = "subject" },
@@ -156,7 +173,8 @@ TEST_CASE("core: a partition that need not make progress with a majority says wh
   const std::vector<Exemption> exemptions = harness::run_scenario(scenario, 1).exemptions;
   REQUIRE(exemptions.size() == 1);
   CHECK(exemptions[0].subject == "orders-0");
-  CHECK(exemptions[0].reason == "the majority has 2 of its replicas, and min.insync.replicas asks for 3");
+  CHECK(exemptions[0].reason ==
+        "the majority has 2 of its replicas, and min.insync.replicas asks for 3");
 }
 
 }  // namespace

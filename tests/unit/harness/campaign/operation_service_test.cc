@@ -7,15 +7,22 @@
 namespace faultline::harness {
 namespace {
 
-TEST_CASE("service: an outage of operations lasts from the first request in vain to the next success of its kind") {
+TEST_CASE(
+    "service: an outage of operations lasts from the first request in vain to the next success of "
+    "its kind") {
   const auto operation = [](bool writes, Duration begin, Duration end, checkers::Outcome outcome) {
-    return reports::Operation{.lane = "client", .begin = Time(begin), .end = Time(end), .outcome = outcome, .writes = writes};
+    return reports::Operation{.lane = "client",
+                              .begin = Time(begin),
+                              .end = Time(end),
+                              .outcome = outcome,
+                              .writes = writes};
   };
   const std::vector operations{operation(true, 1s, 1s, checkers::Outcome::indefinite),
                                operation(false, 2s, 2010ms, checkers::Outcome::ok),
                                operation(false, 3s, 3s, checkers::Outcome::ok),  // a notification
                                operation(true, 4s, 4020ms, checkers::Outcome::ok),
-                               operation(false, 11s, 19s, checkers::Outcome::ok)};  // after the workload
+                               // after the workload
+                               operation(false, 11s, 19s, checkers::Outcome::ok)};
   const checkers::Service service = service_of(operations, Time(10s));
   CHECK(service.write_outage == 3020ms);
   CHECK(service.read_outage == 10ms);

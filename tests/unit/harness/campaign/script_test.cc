@@ -52,7 +52,9 @@ TEST_CASE("a response may have only the errors that its step names") {
 }
 
 TEST_CASE("what one response has told, a later request can use") {
-  Test test = only_test_of("let join = Join group=g\ntest epochs\n$join ~> epoch=?epoch\nBeat epoch=${epoch+1}\n  group=g\n");
+  Test test = only_test_of(
+      "let join = Join group=g\ntest epochs\n$join ~> epoch=?epoch\nBeat epoch=${epoch+1}\n  "
+      "group=g\n");
   const Step join = **test.next();
   CHECK(join.verb == "Join");
   CHECK(join.is_awaited);

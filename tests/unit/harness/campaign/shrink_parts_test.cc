@@ -22,7 +22,8 @@ const Division& division(std::string_view name) {
 }
 
 // Returns the scenario without the parts at these indices.
-Scenario without(std::string_view name, const Scenario& scenario, const std::vector<std::size_t>& indexes) {
+Scenario without(std::string_view name, const Scenario& scenario,
+                 const std::vector<std::size_t>& indexes) {
   std::vector<bool> out(division(name).count(scenario));
   for (const std::size_t index : indexes) out.at(index) = true;
   return division(name).without(scenario, out);
@@ -84,7 +85,9 @@ TEST_CASE("shrink: a node that a fault hits cannot be left out without the fault
   CHECK_FALSE(harness::problems_of(without("partitions", cluster(), {2})).empty());
 }
 
-TEST_CASE("shrink: controllers that are processes of their own are left out one by one, but for the last") {
+TEST_CASE(
+    "shrink: controllers that are processes of their own are left out one by one, but for the "
+    "last") {
   const Scenario one = without("servers", cluster(), {4, 5});
   CHECK(harness::voter_names(one) == std::vector<std::string>{"controller-1000"});
   CHECK(without("servers", one, {4}) == one);
@@ -104,16 +107,19 @@ TEST_CASE("shrink: a topic goes with its last partition, a group of clients with
 
 TEST_CASE("shrink: a setting that is left out has the value that it has in a file without it") {
   std::vector<std::string> keys;
-  for (const Setting& setting : settings_of(cluster())) keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
+  for (const Setting& setting : settings_of(cluster()))
+    keys.push_back(setting.owner + " " + setting.key + " " + setting.value);
   CHECK(keys == std::vector<std::string>{" buggify true", "cluster dedicated_controllers true",
-                                         "cluster.config min.insync.replicas 2", "writer keys 5", "mover actions reassign",
+                                         "cluster.config min.insync.replicas 2", "writer keys 5",
+                                         "mover actions reassign",
                                          "mover actions preferred_leader"});
   const Scenario smaller = without("settings", cluster(), {0, 2, 5});
   CHECK_FALSE(smaller.buggify);
   CHECK(spec_of(smaller).cluster.config.empty());
   CHECK(spec_of(smaller).producers[0].keys == 5);
   CHECK(spec_of(smaller).admins[0].actions == std::vector{harness::AdminAction::reassign});
-  CHECK(spec_of(without("settings", cluster(), {4, 5})).admins[0].actions == harness::Admin{}.actions);
+  CHECK(spec_of(without("settings", cluster(), {4, 5})).admins[0].actions ==
+        harness::Admin{}.actions);
 }
 
 TEST_CASE("shrink: fewer copies promise less, once a fault takes records from a disk") {

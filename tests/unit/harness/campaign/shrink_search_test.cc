@@ -119,22 +119,24 @@ TEST_CASE("shrink: what is left still fails, and none of it can be left out") {
     CHECK(is_minimal(smallest, fails));
     const Ids left = ids_of(smallest.scenario);
     CHECK((left == one || left == other));
-    const harness::ReadScenario read =
-        harness::read_scenario(harness::kafka_system(), harness::write_scenario(smallest.scenario), "");
+    const harness::ReadScenario read = harness::read_scenario(
+        harness::kafka_system(), harness::write_scenario(smallest.scenario), "");
     CHECK(read.problems.empty());
     CHECK(read.scenario == smallest.scenario);
   }
 }
 
 TEST_CASE("shrink: a failure that needs nothing is left with a broker alone") {
-  const Smallest smallest = find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
+  const Smallest smallest =
+      find_smallest(busy(8), 1, first_of([](const auto&, auto) { return true; }), {});
   Scenario nothing(harness::kafka_system());
   nothing.name = "run";
   nothing.duration = 1ms;
   CHECK(smallest.scenario == nothing);
 }
 
-TEST_CASE("shrink: a smaller scenario that passes with the seed of the larger one gets other seeds") {
+TEST_CASE(
+    "shrink: a smaller scenario that passes with the seed of the larger one gets other seeds") {
   const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
     return seed == 7 ? scenario == busy(12) : has_all(scenario, {"1", "4", "9"});
   };
@@ -151,27 +153,36 @@ TEST_CASE("shrink: a rare failure gets more seeds than one that always comes") {
   // Whatever is left out changes with which seeds it fails: one in eight.
   const auto fails = [&](const Scenario& scenario, std::uint64_t seed) {
     return (seed == 7 && scenario == busy(12)) ||
-           (has_all(scenario, causes) && hash_text(harness::write_scenario(scenario), seed) % 8 == 0);
+           (has_all(scenario, causes) &&
+            hash_text(harness::write_scenario(scenario), seed) % 8 == 0);
   };
   const Smallest rare = find_smallest(busy(12), 7, first_of(fails), {});
   CHECK(fails(rare.scenario, rare.seed));
   CHECK(rare.scenario.faults.size() < 6);
-  const auto always = [&](const Scenario& scenario, std::uint64_t) { return has_all(scenario, causes); };
+  const auto always = [&](const Scenario& scenario, std::uint64_t) {
+    return has_all(scenario, causes);
+  };
   CHECK(find_smallest(busy(12), 7, first_of(always), {}).tries == 3);
   CHECK(rare.tries > 3);
 }
 
 TEST_CASE("shrink: two faults that undo each other go together") {
   const auto fails = [](const Scenario& scenario, std::uint64_t) {
-    return has_all(scenario, {"0", "3", "4"}) && has_all(scenario, {"1"}) == has_all(scenario, {"2"});
+    return has_all(scenario, {"0", "3", "4"}) &&
+           has_all(scenario, {"1"}) == has_all(scenario, {"2"});
   };
   CHECK(ids_of(find_smallest(busy(5), 1, first_of(fails), {}).scenario) == Ids{"0", "3", "4"});
 }
 
-TEST_CASE("shrink: a lucky failure loses faults once the walk has found the order in which it is likely") {
+TEST_CASE(
+    "shrink: a lucky failure loses faults once the walk has found the order in which it is "
+    "likely") {
   const auto fails = [](const Scenario& scenario, std::uint64_t seed) {
-    const auto position_of = [&](const char* id) { return std::ranges::find(scenario.faults, id, &harness::FaultSpec::id); };
-    return (seed == 7 && scenario.faults == busy(6).faults) || (has_all(scenario, {"1", "2"}) && position_of("2") < position_of("1"));
+    const auto position_of = [&](const char* id) {
+      return std::ranges::find(scenario.faults, id, &harness::FaultSpec::id);
+    };
+    return (seed == 7 && scenario.faults == busy(6).faults) ||
+           (has_all(scenario, {"1", "2"}) && position_of("2") < position_of("1"));
   };
   CHECK(ids_of(find_smallest(busy(6), 7, first_of(fails), {}).scenario) == Ids{"1", "2"});
 }

@@ -63,7 +63,9 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   std::uint64_t shown = 0;
   ShrinkOptions options = two_jobs();
   options.rule = "lost-write";
-  options.on_progress = [&](const ShrinkProgress& progress) { shown = std::max(shown, progress.runs); };
+  options.on_progress = [&](const ShrinkProgress& progress) {
+    shown = std::max(shown, progress.runs);
+  };
   const Result<Shrunk> shrunk = shrink(lying_disk(), 1, options);
   REQUIRE(shrunk.has_value());
   CHECK(shrunk->minimal);
@@ -77,7 +79,9 @@ TEST_CASE("shrink: a record that was lost needs the flush that lied and the powe
   CHECK(shown > 0);
   // The file is what fails, and with the seed that is named.
   const std::vector<std::string> failed =
-      outcome_of_run(harness::scenario_from(harness::write_scenario(shrunk->scenario)), shrunk->seed).failed;
+      outcome_of_run(harness::scenario_from(harness::write_scenario(shrunk->scenario)),
+                     shrunk->seed)
+          .failed;
   CHECK(std::ranges::count(failed, "lost-write") == 1);
 }
 
@@ -96,7 +100,9 @@ TEST_CASE("shrink: a seed that does not fail, or not by that rule, is refused") 
   CHECK(other.error().detail == "'lost-wirte' does not fail; did you mean 'lost-write'?");
 }
 
-TEST_CASE("shrink: a crash is followed through processes that die of it, and is not taken for another one") {
+TEST_CASE(
+    "shrink: a crash is followed through processes that die of it, and is not taken for another "
+    "one") {
   ShrinkOptions options = two_jobs();
   options.run = [](const Scenario& scenario, std::uint64_t) -> RunOutcome {
     std::signal(SIGABRT, SIG_DFL);  // Catch has a handler of its own
@@ -108,8 +114,11 @@ TEST_CASE("shrink: a crash is followed through processes that die of it, and is 
   const Result<Shrunk> shrunk = shrink(lying_disk(), 1, options);
   REQUIRE(shrunk.has_value());
   CHECK(shrunk->rule == "crash");
-  CHECK(shrunk->crash == "killed by signal 6 (Aborted): ENSURE failed: !has_lost_power || !has(scenario, FaultKind::kill)");
-  CHECK(shrunk->needs == std::vector<std::string>{"kill of broker-0 at 0 s", "power loss of broker-0 at 0 s"});
+  CHECK(shrunk->crash ==
+        "killed by signal 6 (Aborted): ENSURE failed: !has_lost_power || !has(scenario, "
+        "FaultKind::kill)");
+  CHECK(shrunk->needs ==
+        std::vector<std::string>{"kill of broker-0 at 0 s", "power loss of broker-0 at 0 s"});
 }
 
 TEST_CASE("shrink: two runs that differ are a failure like any other") {
@@ -127,12 +136,15 @@ TEST_CASE("shrink: two runs that differ are a failure like any other") {
 TEST_CASE("shrink: a loss is followed before an invariant that broke earlier") {
   const RunOutcome outcome{.failed = {"watermark-went-back", "lost-write"}};
   CHECK(signature_of(outcome, {}, "")->rule == "lost-write");
-  CHECK(signature_of(outcome, {.finding = "lost-write", .share = {}, .also = {}}, "")->rule == "watermark-went-back");
+  CHECK(signature_of(outcome, {.finding = "lost-write", .share = {}, .also = {}}, "")->rule ==
+        "watermark-went-back");
 }
 
 TEST_CASE("shrink: what the scenario does not expect is followed first") {
   ShrinkOptions options = two_jobs();
-  options.run = [](const Scenario&, std::uint64_t) -> RunOutcome { return {.failed = {"lost-write", "unseen"}, .hash = 0}; };
+  options.run = [](const Scenario&, std::uint64_t) -> RunOutcome {
+    return {.failed = {"lost-write", "unseen"}, .hash = 0};
+  };
   Scenario expecting = lying_disk();
   expecting.expect.finding = "lost-write";
   CHECK(shrink(expecting, 1, options)->rule == "unseen");

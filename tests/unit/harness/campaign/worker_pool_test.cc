@@ -11,7 +11,8 @@
 
 using namespace faultline::harness;
 
-TEST_CASE("worker pool: seeds whose processes die are told with the first words of their last seed") {
+TEST_CASE(
+    "worker pool: seeds whose processes die are told with the first words of their last seed") {
   std::map<std::uint64_t, std::string> crashes;
   std::set<std::uint64_t> results;
   const auto work = [](std::uint64_t seed) -> std::string {
@@ -21,14 +22,16 @@ TEST_CASE("worker pool: seeds whose processes die are told with the first words 
     if (seed % 2 == 0) std::abort();
     return "done";
   };
-  REQUIRE(run_in_workers({1, 4}, 2, work,
-                         {.on_result = [&](std::uint64_t seed, const std::string&) { results.insert(seed); },
-                          .on_crash = [&](std::uint64_t seed, std::string how) { crashes[seed] = std::move(how); },
-                          .on_tick = [] {},
-                          .quiet = true}));
+  REQUIRE(run_in_workers(
+      {1, 4}, 2, work,
+      {.on_result = [&](std::uint64_t seed, const std::string&) { results.insert(seed); },
+       .on_crash = [&](std::uint64_t seed, std::string how) { crashes[seed] = std::move(how); },
+       .on_tick = [] {},
+       .quiet = true}));
   CHECK(results == std::set<std::uint64_t>{1, 3});
-  CHECK(crashes == std::map<std::uint64_t, std::string>{{2, "killed by signal 6 (Aborted): seed 2"},
-                                                        {4, "killed by signal 6 (Aborted): seed 4"}});
+  CHECK(crashes ==
+        std::map<std::uint64_t, std::string>{{2, "killed by signal 6 (Aborted): seed 2"},
+                                             {4, "killed by signal 6 (Aborted): seed 4"}});
 }
 
 TEST_CASE("worker pool: once there are enough results, the other workers are not waited for") {

@@ -30,13 +30,16 @@ TEST_CASE("cluster plan: one broker is a cluster by itself, and is left to forma
   REQUIRE_FALSE(servers[0].format.has_value());
 }
 
-TEST_CASE("cluster plan: voters are formatted alike, every server knows where they are, and racks go round") {
+TEST_CASE(
+    "cluster plan: voters are formatted alike, every server knows where they are, and racks go "
+    "round") {
   const Scenario scenario = sampled("[cluster]\nbrokers = 4\nracks = 2\n", 1);
   const std::vector<Server> servers = *plan_cluster(scenario, 1);
   REQUIRE(servers.size() == 4);
   std::set<std::string> directories;
   for (const Server& server : servers) {
-    REQUIRE(server.config.controller_quorum_bootstrap_servers == "0@broker-0:9093,1@broker-1:9093,2@broker-2:9093");
+    REQUIRE(server.config.controller_quorum_bootstrap_servers ==
+            "0@broker-0:9093,1@broker-1:9093,2@broker-2:9093");
     REQUIRE(server.config.cluster_id == servers[0].config.cluster_id);
     REQUIRE(server.config.rack == "rack-" + std::to_string(server.config.node_id % 2));
     directories.insert(to_string(server.format->directory_id));
@@ -45,14 +48,17 @@ TEST_CASE("cluster plan: voters are formatted alike, every server knows where th
   for (int i = 0; i < 3; ++i) {
     const Server& voter = servers[static_cast<std::size_t>(i)];
     REQUIRE(voter.config.has_controller_role());
-    REQUIRE(voter.format->voters.contains(replica_key(voter.config.node_id, voter.format->directory_id)));
+    REQUIRE(voter.format->voters.contains(
+        replica_key(voter.config.node_id, voter.format->directory_id)));
     REQUIRE(voter.format->voters.size() == 3);
   }
   REQUIRE(servers[3].config.process_roles == "broker");
   REQUIRE(servers[3].format->voters.empty());
 }
 
-TEST_CASE("cluster plan: a broker's node id is the number in its name, and dedicated controllers are counted from 1000") {
+TEST_CASE(
+    "cluster plan: a broker's node id is the number in its name, and dedicated controllers are "
+    "counted from 1000") {
   REQUIRE(server_id("broker-0") == 0);
   REQUIRE(server_id("broker-12") == 12);
   REQUIRE(server_id("controller-1000") == 1000);
@@ -72,13 +78,15 @@ TEST_CASE("cluster plan: controllers can be processes of their own, and a seed g
 }
 
 TEST_CASE("cluster plan: a sampled topology stays within what is asked for, and is sampled once") {
-  const ReadScenario read = read_scenario(kafka_system(), "[cluster]\nbrokers = [1, 9]\nvoters = [1, 5]\n", "run");
+  const ReadScenario read =
+      read_scenario(kafka_system(), "[cluster]\nbrokers = [1, 9]\nvoters = [1, 5]\n", "run");
   REQUIRE(read.problems.empty());
   std::set<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     const Scenario scenario = sample(read.scenario, seed).scenario;
     sizes.insert(broker_names(scenario).size());
-    REQUIRE(voter_names(scenario).size() <= std::min<std::size_t>(5, broker_names(scenario).size()));
+    REQUIRE(voter_names(scenario).size() <=
+            std::min<std::size_t>(5, broker_names(scenario).size()));
     REQUIRE(sample(scenario, seed).scenario == scenario);
   }
   REQUIRE(sizes == std::set<std::size_t>{1, 2, 3, 4, 5, 6, 7, 8, 9});

@@ -71,9 +71,12 @@ std::size_t demanded_of(const Partitioned& partition, const std::string& more = 
 
 }  // namespace
 
-TEST_CASE("core: a majority of the voters and of the brokers, no more, and every server is in it or frozen") {
-  for (const char* cluster : {"brokers = 1", "brokers = 4", "brokers = 5\nvoters = 4", "brokers = 9\nvoters = 5",
-                              "brokers = 9\nvoters = 1", "brokers = 4\nvoters = 3\ndedicated_controllers = true"}) {
+TEST_CASE(
+    "core: a majority of the voters and of the brokers, no more, and every server is in it or "
+    "frozen") {
+  for (const char* cluster :
+       {"brokers = 1", "brokers = 4", "brokers = 5\nvoters = 4", "brokers = 9\nvoters = 5",
+        "brokers = 9\nvoters = 1", "brokers = 4\nvoters = 3\ndedicated_controllers = true"}) {
     const Scenario scenario = scenario_of("[cluster]\n" + std::string(cluster) + "\n");
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);
@@ -106,14 +109,19 @@ TEST_CASE("core: seeds differ in whom they freeze and how, and one seed always d
   REQUIRE(ways.size() == 4);
 }
 
-TEST_CASE("core: a partition must make progress if a replica in the core certainly has everything, and enough replicas are there") {
+TEST_CASE(
+    "core: a partition must make progress if a replica in the core certainly has everything, and "
+    "enough replicas are there") {
   REQUIRE(demanded_of({.isr = {0, 1}, .elr = {}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {2}}) == 1);
   REQUIRE(demanded_of({.isr = {0}, .elr = {}}) == 0);
   REQUIRE(demanded_of({.isr = {}, .elr = {0}}) == 0);
-  REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}}) == 0);  // one replica is there, two have to acknowledge
-  REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}}, "config = { \"min.insync.replicas\" = 1 }\n") == 1);
-  REQUIRE(demanded_of({.isr = {0}, .elr = {}}, "config = { \"unclean.leader.election.enable\" = true }\n") == 1);
+  // one replica is there, two have to acknowledge
+  REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}}) == 0);
+  REQUIRE(demanded_of({.replicas = {0, 1}, .isr = {0, 1}, .elr = {}},
+                      "config = { \"min.insync.replicas\" = 1 }\n") == 1);
+  REQUIRE(demanded_of({.isr = {0}, .elr = {}},
+                      "config = { \"unclean.leader.election.enable\" = true }\n") == 1);
 }
 
 TEST_CASE("core: the core with the most guarantees is chosen") {
@@ -129,17 +137,21 @@ TEST_CASE("core: the core with the most guarantees is chosen") {
 
 TEST_CASE("core: its metadata are settled when the frozen brokers are fenced, and no others") {
   REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}})).empty());
-  REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}}, false)).text.find("frozen") != std::string::npos);
+  REQUIRE(not_settled(last_two, image_of({.isr = {1, 2}, .elr = {}}, false)).text.find("frozen") !=
+          std::string::npos);
   const Core first_two{.servers = {"broker-0", "broker-1"}, .rest = {"broker-2"}};
-  REQUIRE(not_settled(first_two, image_of({.isr = {1, 2}, .elr = {}})).text.find("broker 0") != std::string::npos);
+  REQUIRE(not_settled(first_two, image_of({.isr = {1, 2}, .elr = {}})).text.find("broker 0") !=
+          std::string::npos);
 }
 
 TEST_CASE("core: a cluster proves its liveness without the frozen, and then with them") {
-  const Scenario scenario =
-      scenario_of(std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nmin_demanded = 1\n");
+  const Scenario scenario = scenario_of(
+      std::string(three) +
+      "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nmin_demanded = 1\n");
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const RunResult result = run_scenario(scenario, seed);
-    INFO((result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
+    INFO(
+        (result.findings.empty() ? "" : to_text(result.findings.front().sentence, result.history)));
     REQUIRE(result.outcome == RunResult::Outcome::valid);
     REQUIRE(result.metric("servers_frozen") == 1);
     REQUIRE(result.metric("partitions_demanded") == 1);
@@ -150,28 +162,38 @@ TEST_CASE("core: a cluster proves its liveness without the frozen, and then with
 TEST_CASE("core: missing required progress is a failure, and requiring too little is no pass") {
   // Two of three replicas are there, and all three have to acknowledge.
   const std::string has_nothing_pending =
-      std::string(three) + "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
-  const RunResult vacuous = run_scenario(scenario_of(has_nothing_pending + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
+      std::string(three) +
+      "config = { \"min.insync.replicas\" = 3 }\n[[producer]]\nname = \"writer\"\n";
+  const RunResult vacuous = run_scenario(
+      scenario_of(has_nothing_pending + "[liveness]\ncore = \"majority\"\nmin_demanded = 1\n"), 1);
   REQUIRE(vacuous.findings.size() == 1);
   REQUIRE(vacuous.findings.front().anomaly == checkers::anomaly::vacuous);
-  // The controller cannot fence a silent broker in so short a time. Under this seed the frozen broker is not killed.
+  // The controller cannot fence a silent broker in so short a time. Under this seed the frozen
+  // broker is not killed.
   const std::string hasty =
-      std::string(three) + "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nbound = \"1200ms\"\n";
+      std::string(three) +
+      "[[producer]]\nname = \"writer\"\n[liveness]\ncore = \"majority\"\nbound = \"1200ms\"\n";
   const RunResult stuck = run_scenario(scenario_of(hasty), 2);
   REQUIRE(stuck.outcome == RunResult::Outcome::liveness);
-  REQUIRE(to_text(stuck.findings.front().sentence).find("a majority had healed") != std::string::npos);
+  REQUIRE(to_text(stuck.findings.front().sentence).find("a majority had healed") !=
+          std::string::npos);
 }
 
-TEST_CASE("core: a sampled scenario says which of the two it is, and where a majority cannot be told none is sampled") {
+TEST_CASE(
+    "core: a sampled scenario says which of the two it is, and where a majority cannot be told "
+    "none is sampled") {
   const Scenario either = scenario_of("[cluster]\nbrokers = 3\n[liveness]\ncore = \"either\"\n");
   std::set<CoreKind> kinds;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) kinds.insert(spec_of(sample(either, seed).scenario).liveness.core);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed)
+    kinds.insert(spec_of(sample(either, seed).scenario).liveness.core);
   REQUIRE(kinds == std::set{CoreKind::all, CoreKind::majority});
   for (const char* text :
        {"[liveness]\ncore = \"majority\"\n[chaos.wipe]\n",
         "[liveness]\ncore = \"either\"\n[[fault]]\nat = \"1s\"\nkind = \"bit_rot\"\n",
-        "[liveness]\ncore = \"majority\"\n[[topic]]\nname = \"t\"\n[[admin]]\nname = \"a\"\nactions = [\"change_voters\"]\n",
-        "[liveness]\nmin_demanded = 1\n", "[liveness]\ncore = \"majority\"\nwrite_stall = \"1s\"\n"}) {
+        "[liveness]\ncore = \"majority\"\n[[topic]]\nname = \"t\"\n[[admin]]\nname = "
+        "\"a\"\nactions = [\"change_voters\"]\n",
+        "[liveness]\nmin_demanded = 1\n",
+        "[liveness]\ncore = \"majority\"\nwrite_stall = \"1s\"\n"}) {
     const ReadScenario read = read_scenario(kafka_system(), text, "core");
     REQUIRE(read.problems.size() == 1);
     REQUIRE(read.problems.front().path.starts_with("liveness."));

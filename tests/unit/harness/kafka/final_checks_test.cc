@@ -29,7 +29,8 @@ const TopicPartition asked_about{"t", 0};
 
 void write(Env& env, const client::ClusterConfig& config) {
   client::Admin admin(env, config);
-  const client::NewTopic topic{.name = asked_about.topic, .partitions = 1, .replication_factor = brokers, .configs = {}};
+  const client::NewTopic topic{
+      .name = asked_about.topic, .partitions = 1, .replication_factor = brokers, .configs = {}};
   REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
   client::ProducerConfig settings;
   settings.cluster = config;
@@ -62,7 +63,8 @@ Records read(Env& env, const client::ClusterConfig& config) {
 std::vector<std::string> found_after(const std::function<void(Records&, RunState&)>& mislead) {
   ClusterWorld cluster(brokers);
   Scenario scenario(harness::kafka_system());
-  spec_of(scenario).cluster.brokers = {brokers + 1, brokers + 1};  // names count from 0 there, from 1 here
+  // names count from 0 there, from 1 here
+  spec_of(scenario).cluster.brokers = {brokers + 1, brokers + 1};
   BareRun bare(scenario, 1, cluster.world);
   RunState& state = bare.state;
   cluster.as_client([&](Env& env) {
@@ -72,7 +74,8 @@ std::vector<std::string> found_after(const std::function<void(Records&, RunState
     Records records = read(env, config);
     mislead(records, state);
     FinalChecks final_checks(env, state);
-    while (!final_checks.ask(asked_about, records)) REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
+    while (!final_checks.ask(asked_about, records))
+      REQUIRE(sleep_until(env.clock.now() + 50ms).has_value());
   });
   checkers::Verdict found;
   std::move(state.seen_inside).into(found);
@@ -90,8 +93,9 @@ TEST_CASE("final checks: brokers that return what was read are not blamed") {
 }
 
 TEST_CASE("final checks: a record that ListOffsets does not find by its time is named") {
-  CHECK(found_after([](Records& records, RunState&) { records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms; }) ==
-        Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
+  CHECK(found_after([](Records& records, RunState&) {
+          records[sent / 2 - 1].timestamp_ms = records[sent / 2].timestamp_ms;
+        }) == Anomalies{std::string(checkers::anomaly::wrong_time_lookup)});
 }
 
 TEST_CASE("final checks: a leader epoch that the leader does not remember is named") {
@@ -101,8 +105,9 @@ TEST_CASE("final checks: a leader epoch that the leader does not remember is nam
 
 TEST_CASE("final checks: each follower that gives other records than the leader is named") {
   const std::string anomaly(checkers::anomaly::wrong_follower_read);
-  CHECK(found_after([](Records& records, RunState&) { records.back().value = Slice::copy_of("else"); }) ==
-        Anomalies{anomaly, anomaly});
+  CHECK(found_after([](Records& records, RunState&) {
+          records.back().value = Slice::copy_of("else");
+        }) == Anomalies{anomaly, anomaly});
 }
 
 TEST_CASE("final checks: a log of which more is gone than was to be deleted is named") {
@@ -111,6 +116,7 @@ TEST_CASE("final checks: a log of which more is gone than was to be deleted is n
 }
 
 TEST_CASE("final checks: a record that comes back after it was deleted is named") {
-  CHECK(found_after([](Records& records, RunState& state) { state.gone_below[asked_about] = records.front().offset + 1; }) ==
-        Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
+  CHECK(found_after([](Records& records, RunState& state) {
+          state.gone_below[asked_about] = records.front().offset + 1;
+        }) == Anomalies{std::string(checkers::anomaly::deleted_record_returned)});
 }

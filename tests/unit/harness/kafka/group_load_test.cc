@@ -37,32 +37,40 @@ std::string findings_with(const std::vector<std::string>& settings) {
 
 }  // namespace
 
-TEST_CASE("groups: without faults, members of each protocol commit, with transactions of each version") {
+TEST_CASE(
+    "groups: without faults, members of each protocol commit, with transactions of each version") {
   const std::string protocol = GENERATE("classic", "cooperative", "consumer");
   const std::string version = GENERATE("1", "2");
-  CHECK_THAT(findings_with({"group[0].protocols=['" + protocol + "']", "pipeline[0].protocols=['" + protocol + "']",
+  CHECK_THAT(findings_with({"group[0].protocols=['" + protocol + "']",
+                            "pipeline[0].protocols=['" + protocol + "']",
                             "pipeline[0].versions=[" + version + "]"}),
              Catch::Equals(""));
 }
 
 TEST_CASE("groups: a pipeline that aborts everything has tested nothing") {
-  CHECK_THAT(findings_with({"pipeline[0].abort=1"}), Catch::Contains("vacuous: transactions were committed 0 times"));
+  CHECK_THAT(findings_with({"pipeline[0].abort=1"}),
+             Catch::Contains("vacuous: transactions were committed 0 times"));
 }
 
 TEST_CASE("groups: a group that gets no coordinator owns nothing and makes no progress") {
   const std::string found =
-      findings_with({"cluster.brokers=2", "cluster.config.offsets.topic.replication.factor=3", "liveness.bound=3s"});
-  CHECK_THAT(found, Catch::Contains("unowned-partition") && Catch::Contains("group copier had not committed in-0"));
+      findings_with({"cluster.brokers=2", "cluster.config.offsets.topic.replication.factor=3",
+                     "liveness.bound=3s"});
+  CHECK_THAT(found, Catch::Contains("unowned-partition") &&
+                        Catch::Contains("group copier had not committed in-0"));
 }
 
-TEST_CASE("groups: faults find members and coordinators, and the explicit scenario is the same run") {
-  const Scenario scenario = groups_with({R"(fault=[{ at = "1s", kind = "pause", node = "member of readers", for = "10ms" },
+TEST_CASE(
+    "groups: faults find members and coordinators, and the explicit scenario is the same run") {
+  const Scenario scenario = groups_with(
+      {R"(fault=[{ at = "1s", kind = "pause", node = "member of readers", for = "10ms" },
       { at = "1s", kind = "reset", node = "coordinator of readers" },
       { at = "1s", kind = "clock_step", node = "transaction coordinator of copier-1" },
       { at = "2s", kind = "kill", when = "producer_ends", node = "actor" }])"});
   const RunResult result = run_scenario(scenario, 1);
   CHECK(result.ordered.size() == 4);
-  const ReadScenario again = read_scenario(kafka_system(), write_scenario(result.sampled), "groups");
+  const ReadScenario again =
+      read_scenario(kafka_system(), write_scenario(result.sampled), "groups");
   REQUIRE(again.problems.empty());
   CHECK(run_scenario(again.scenario, 1).hash == result.hash);
 }
@@ -71,7 +79,8 @@ TEST_CASE("groups: the swarm takes a pipeline's topic away with it, unless a cli
   const Scenario scenario = groups_with({"swarm=['clients']", "group[0].topics=['out']"});
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const Scenario sampled = sample(scenario, seed).scenario;
-    CHECK(spec_of(sampled).topics.size() == (spec_of(sampled).pipelines.empty() && spec_of(sampled).groups.empty() ? 1 : 2));
+    CHECK(spec_of(sampled).topics.size() ==
+          (spec_of(sampled).pipelines.empty() && spec_of(sampled).groups.empty() ? 1 : 2));
   }
 }
 
@@ -87,7 +96,8 @@ TEST_CASE("groups: a key without effect, and a fault that finds nothing, are mis
       {"chaos.stop={ node = 'actor', when = 'member_joins' }", "applies to servers only"}};
   for (const auto& [setting, message] : mistakes) {
     INFO(setting);
-    const ReadScenario read = read_scenario(kafka_system(), with_groups, "groups", std::vector{setting});
+    const ReadScenario read =
+        read_scenario(kafka_system(), with_groups, "groups", std::vector{setting});
     REQUIRE(read.problems.size() == 1);
     CHECK_THAT(read.problems.front().message, Catch::Contains(message));
   }

@@ -34,17 +34,22 @@ RunResult run_with(const std::vector<std::string>& settings) {
 }  // namespace
 
 TEST_CASE("like: Kafka waits for the session of a killed leader, and Faultline does not") {
-  const std::string kill = R"(fault=[{ at = "1s", kind = "kill", node = "leader of t-0", restart_after = "14s" }])";
-  CHECK(run_with({kill, "cluster.config.broker.session.timeout.ms=9000"}).service->write_outage < 1s);
-  const Duration outage = run_with({kill, GENERATE("like=kafka-3", "like=kafka-4")}).service->write_outage;
+  const std::string kill =
+      R"(fault=[{ at = "1s", kind = "kill", node = "leader of t-0", restart_after = "14s" }])";
+  CHECK(run_with({kill, "cluster.config.broker.session.timeout.ms=9000"}).service->write_outage <
+        1s);
+  const Duration outage =
+      run_with({kill, GENERATE("like=kafka-3", "like=kafka-4")}).service->write_outage;
   CHECK(outage > 7s);
   CHECK(outage < 11s);
 }
 
 TEST_CASE("like: the retries of a Java producer without idempotence overtake each other") {
   const auto reordered = [](const std::string& setting) {
-    return run_with({R"(fault=[{ at = "1s", kind = "pause", node = "leader of t-0", for = "14s" }])", "like=kafka-4",
-                     "producer[0].request_timeout=2s", "producer[0].idempotent=false", setting})
+    return run_with(
+               {R"(fault=[{ at = "1s", kind = "pause", node = "leader of t-0", for = "14s" }])",
+                "like=kafka-4", "producer[0].request_timeout=2s", "producer[0].idempotent=false",
+                setting})
         .service->reordered;
   };
   CHECK(reordered("producer[0].requests_in_flight=5") > 0);
@@ -58,43 +63,55 @@ TEST_CASE("like: the conditions name the profile, and each timeout that is short
   };
   CHECK(conditions({"like=kafka-4"}).size() == 1);
   CHECK_THAT(conditions({"like=kafka-3"}).at(0).text, Catch::Contains("Apache Kafka 3.9"));
-  CHECK(conditions({"like=kafka-4", "producer[0].request_timeout=2s"}).at(1).text == "request.timeout.ms=2000");
+  CHECK(conditions({"like=kafka-4", "producer[0].request_timeout=2s"}).at(1).text ==
+        "request.timeout.ms=2000");
   CHECK_THAT(conditions({}).at(1).text, Catch::Contains("broker.session.timeout.ms=1500"));
 }
 
 TEST_CASE("like: Kafka 3 has neither the new group protocol nor transactions of version 2") {
-  CHECK(small_cluster_with({"like=kafka-3", R"(group=[{ name = "g", protocols = ["consumer"] }])"}).problems.size() == 1);
-  CHECK(small_cluster_with({"like=kafka-4", R"(group=[{ name = "g", protocols = ["consumer"] }])"}).problems.empty());
+  CHECK(small_cluster_with({"like=kafka-3", R"(group=[{ name = "g", protocols = ["consumer"] }])"})
+            .problems.size() == 1);
+  CHECK(small_cluster_with({"like=kafka-4", R"(group=[{ name = "g", protocols = ["consumer"] }])"})
+            .problems.empty());
 }
 
 TEST_CASE("faults: a rack and a list hit each of their nodes") {
   const auto starts = [](const std::string& node) {
-    const std::string fault = R"(fault=[{ at = "1s", kind = "kill", restart_after = "1s", node = )" + node + " }]";
-    return run_with({"duration=3s", "cluster.brokers=6", "cluster.racks=3", fault}).metric("broker_starts");
+    const std::string fault =
+        R"(fault=[{ at = "1s", kind = "kill", restart_after = "1s", node = )" + node + " }]";
+    return run_with({"duration=3s", "cluster.brokers=6", "cluster.racks=3", fault})
+        .metric("broker_starts");
   };
   const std::uint64_t of_one = starts("'broker-1'");
   CHECK(starts("'rack-1'") == of_one + 1);
   CHECK(starts("'rack-0'") == of_one + 2);  // the controller stands there too
   CHECK(starts("['broker-0', 'broker-1', 'broker-5']") == of_one + 2);
-  CHECK(small_cluster_with({R"(fault=[{ at = "1s", kind = "kill", node = ["broker-0", "broker-7"] }])"}).problems.size() == 1);
-  CHECK(small_cluster_with({R"(fault=[{ at = "1s", kind = "kill", node = "rack-0" }])"}).problems.size() == 1);
+  CHECK(small_cluster_with(
+            {R"(fault=[{ at = "1s", kind = "kill", node = ["broker-0", "broker-7"] }])"})
+            .problems.size() == 1);
+  CHECK(small_cluster_with({R"(fault=[{ at = "1s", kind = "kill", node = "rack-0" }])"})
+            .problems.size() == 1);
 }
 
 TEST_CASE("groups: a killed member loses records if it commits early, and else gets them again") {
   const std::string mode = GENERATE("before", "background", "after", "auto");
   const bool is_early = mode == "before" || mode == "background";
-  const RunResult result =
-      run_with({is_early ? "checks.forbid=[]" : "checks.forbid=['lost-by-group']",
-                "group=[{ name = 'g', work = '400ms', every = '1ms', commit_every = '100ms', commit = '" + mode + "' }]",
-                "chaos.kill={ node = 'member of g', every = '3s' }"});
+  const RunResult result = run_with(
+      {is_early ? "checks.forbid=[]" : "checks.forbid=['lost-by-group']",
+       "group=[{ name = 'g', work = '400ms', every = '1ms', commit_every = '100ms', commit = '" +
+           mode + "' }]",
+       "chaos.kill={ node = 'member of g', every = '3s' }"});
   CAPTURE(mode);
   CHECK((result.log.impact.by_groups.gone > 0) == is_early);
   CHECK(result.log.impact.by_groups.records > 0);
 }
 
-TEST_CASE("groups: a member that works for longer than max_poll_interval leaves, and its records come again") {
+TEST_CASE(
+    "groups: a member that works for longer than max_poll_interval leaves, and its records come "
+    "again") {
   const auto redelivered = [](const std::string& interval) {
-    return run_with({"duration=6s", "group=[{ name = 'g', work = '1s', max_poll_interval = '" + interval + "' }]"})
+    return run_with({"duration=6s",
+                     "group=[{ name = 'g', work = '1s', max_poll_interval = '" + interval + "' }]"})
         .service->redelivered;
   };
   CHECK(redelivered("2s") == 0);

@@ -18,7 +18,8 @@ const TopicPartition partition{"t", 0};
 
 }  // namespace
 
-TEST_CASE("remade topics: each incarnation has a name and a life of its own, and none while it goes") {
+TEST_CASE(
+    "remade topics: each incarnation has a name and a life of its own, and none while it goes") {
   RemadeTopics topics;
   REQUIRE(topics.life("t") == 0);
   REQUIRE(topics.subject(partition, second).name == "t-0");
@@ -40,7 +41,9 @@ TEST_CASE("remade topics: each incarnation has a name and a life of its own, and
   REQUIRE_FALSE(topics.is_newest("t", first));
 }
 
-TEST_CASE("remade topics: a record with an unknown outcome may turn up in the next topic, one that was acknowledged may not") {
+TEST_CASE(
+    "remade topics: a record with an unknown outcome may turn up in the next topic, one that was "
+    "acknowledged may not") {
   const Scenario scenario(harness::kafka_system());
   sim::World world({});
   BareRun bare(scenario, 1, world);
@@ -64,7 +67,9 @@ TEST_CASE("remade topics: a record with an unknown outcome may turn up in the ne
   REQUIRE(history.records.front().value == 7);
 }
 
-TEST_CASE("remade topics: what is known of a topic ends with it, and a consumer's position is one in all of its logs") {
+TEST_CASE(
+    "remade topics: what is known of a topic ends with it, and a consumer's position is one in all "
+    "of its logs") {
   const Scenario scenario(harness::kafka_system());
   sim::World world({});
   BareRun bare(scenario, 1, world);

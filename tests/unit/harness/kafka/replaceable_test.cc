@@ -26,7 +26,8 @@ client::ClusterConfig config_of_client() {
 
 bool is_replaceable(ClusterWorld& cluster) {
   std::vector<RunningServer> servers;
-  for (std::int32_t id = 1; id <= cluster.count(); ++id) servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
+  for (std::int32_t id = 1; id <= cluster.count(); ++id)
+    servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
   return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, {}), observer) > 0;
 }
 
@@ -34,20 +35,24 @@ bool is_replaceable(ClusterWorld& cluster) {
 void move_to(ClusterWorld& cluster, const std::vector<std::int32_t>& replicas) {
   cluster.as_client([&](Env& env) {
     client::Admin admin(env, config_of_client());
-    const auto moved = admin.alter_reassignments({{position_holder, replicas}}, env.clock.now() + 10s);
+    const auto moved =
+        admin.alter_reassignments({{position_holder, replicas}}, env.clock.now() + 10s);
     REQUIRE(moved.has_value());
     REQUIRE(moved->at(position_holder).has_value());
-    while (!admin.list_reassignments(env.clock.now() + 10s)->empty()) REQUIRE(sleep_until(env.clock.now() + 10ms).has_value());
+    while (!admin.list_reassignments(env.clock.now() + 10s)->empty())
+      REQUIRE(sleep_until(env.clock.now() + 10ms).has_value());
   });
 }
 
 }  // namespace
 
-TEST_CASE("replaceable broker: the only log of a partition is not, also when deletion has emptied it") {
+TEST_CASE(
+    "replaceable broker: the only log of a partition is not, also when deletion has emptied it") {
   ClusterWorld cluster(observer, {}, {}, 1);
   cluster.as_client([&](Env& env) {
     client::Admin admin(env, config_of_client());
-    const client::NewTopic topic{.name = position_holder.topic, .partitions = 1, .replication_factor = 1, .configs = {}};
+    const client::NewTopic topic{
+        .name = position_holder.topic, .partitions = 1, .replication_factor = 1, .configs = {}};
     REQUIRE(admin.create_topic(topic, env.clock.now() + 10s).has_value());
   });
   move_to(cluster, {observer});

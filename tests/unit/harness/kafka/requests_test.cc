@@ -33,9 +33,12 @@ RunResult run_of_patient_clients(const std::string& setting) {
 TEST_CASE("holds: a hold stops only its request, and ends after its time or at its probe") {
   const std::string kind = GENERATE("hold_request", "hold_response");
   const auto fault = [&](const std::string& rest) {
-    return "fault=[{ at = '1s', kind = '" + kind + "', node = 'writer-0', for = '3s', " + rest + " }]";
+    return "fault=[{ at = '1s', kind = '" + kind + "', node = 'writer-0', for = '3s', " + rest +
+           " }]";
   };
-  const auto outage = [&](const std::string& rest) { return run_of_patient_clients(fault(rest)).service->write_outage; };
+  const auto outage = [&](const std::string& rest) {
+    return run_of_patient_clients(fault(rest)).service->write_outage;
+  };
   CHECK(outage("request = 'Produce'") >= 3s);
   CHECK(outage("request = 'EndTxn'") < 100ms);
   CHECK(outage("request = 'Produce', release_when = 'member_heartbeats'") < 500ms);
@@ -43,5 +46,6 @@ TEST_CASE("holds: a hold stops only its request, and ends after its time or at i
 }
 
 TEST_CASE("old versions: the clients send other bytes, and lose nothing") {
-  CHECK(run_of_patient_clients("old_versions=true").hash != run_of_patient_clients("old_versions=false").hash);
+  CHECK(run_of_patient_clients("old_versions=true").hash !=
+        run_of_patient_clients("old_versions=false").hash);
 }

@@ -25,8 +25,9 @@ Scenario read(std::string_view text, const std::vector<std::string>& settings = 
 
 Scenario read_file(const std::string& name, const std::vector<std::string>& settings = {}) {
   const auto files = built_in_scenarios();
-  const auto file = std::ranges::find_if(
-      files, [&](const ScenarioFile& each) { return ("/" + std::string(each.path)).ends_with("/" + name + ".toml"); });
+  const auto file = std::ranges::find_if(files, [&](const ScenarioFile& each) {
+    return ("/" + std::string(each.path)).ends_with("/" + name + ".toml");
+  });
   REQUIRE(file != files.end());
   return read(file->text, settings);
 }
@@ -54,13 +55,17 @@ std::uint64_t count_of(const RunResult& result, std::string_view anomaly) {
 }
 
 // What a client sent, in order: how many records to which partition in each send.
-std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& result, std::uint32_t number) {
+std::vector<std::pair<std::string, std::uint32_t>> sends_of(const RunResult& result,
+                                                            std::uint32_t number) {
   std::vector<std::pair<std::string, std::uint32_t>> sends;
   for (const checkers::LogOperation& operation : result.history.operations) {
     if (operation.kind != checkers::OperationKind::send) continue;
     const auto records = result.history.records_of(operation);
-    if (records.front().value < record_number(number, 0) || records.front().value >= record_number(number + 1, 0)) continue;
-    sends.emplace_back(result.history.partition_name(records.front().partition), operation.record_count);
+    if (records.front().value < record_number(number, 0) ||
+        records.front().value >= record_number(number + 1, 0))
+      continue;
+    sends.emplace_back(result.history.partition_name(records.front().partition),
+                       operation.record_count);
   }
   return sends;
 }
@@ -107,19 +112,24 @@ TEST_CASE("run: a duplicate is a failure of those producers that are idempotent,
   const std::string network = "[chaos.reset]\nevery = \"100ms\"\n";
   std::uint64_t duplicates = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    REQUIRE(count_of(run_scenario(read(std::string(fault_free) + network), seed), checkers::anomaly::duplicate) == 0);
-    const RunResult plain = run_scenario(read(std::string(fault_free) + network, {"producer[0].idempotent=false"}), seed);
+    REQUIRE(count_of(run_scenario(read(std::string(fault_free) + network), seed),
+                     checkers::anomaly::duplicate) == 0);
+    const RunResult plain = run_scenario(
+        read(std::string(fault_free) + network, {"producer[0].idempotent=false"}), seed);
     REQUIRE(plain.outcome == RunResult::Outcome::valid);
     duplicates += count_of(plain, checkers::anomaly::duplicate);
   }
   REQUIRE(duplicates > 0);
 }
 
-TEST_CASE("run: a producer with several sends in flight does not wait for one before the next, and all of them are checked") {
+TEST_CASE(
+    "run: a producer with several sends in flight does not wait for one before the next, and all "
+    "of them are checked") {
   const auto acknowledged_with = [](const std::string& in_flight) {
     const RunResult result =
         run_scenario(read(std::string(fault_free) + "[network]\nlatency = [\"20ms\", \"30ms\"]\n",
-                          {"producer[0].every=1ms", "producer[0].value_bytes=200", "producer[0].in_flight=" + in_flight}),
+                          {"producer[0].every=1ms", "producer[0].value_bytes=200",
+                           "producer[0].in_flight=" + in_flight}),
                      1);
     REQUIRE(result.outcome == RunResult::Outcome::valid);
     return result.log.vacuity.acknowledged;
@@ -143,7 +153,8 @@ TEST_CASE("run: the explicit scenario of a run is the same run") {
   REQUIRE(run_scenario(sampled.sampled, 3).hash == sampled.hash);
 }
 
-TEST_CASE("run: servers do rare things, and wake their fibers in any order, where the scenario says so") {
+TEST_CASE(
+    "run: servers do rare things, and wake their fibers in any order, where the scenario says so") {
   const auto rare = [](const RunResult& result) {
     return std::any_of(result.faults.begin(), result.faults.end(),
                        [](const FaultCount& count) { return count.kind == "buggify"; });
@@ -173,7 +184,9 @@ TEST_CASE("run: taking one client away changes nothing in what the others send")
   for (std::size_t i = 0; i < common; ++i) REQUIRE(with[i] == without[i]);
 }
 
-TEST_CASE("run: a disk that lies about its syncs costs acknowledged records, and both halves of the checkers say so") {
+TEST_CASE(
+    "run: a disk that lies about its syncs costs acknowledged records, and both halves of the "
+    "checkers say so") {
   const std::string text = std::string(fault_free) + R"([chaos.lying_flush]
 every = "200ms"
 for = "3s"
@@ -186,27 +199,34 @@ kind = "power_loss"
   std::uint64_t seen_from_inside = 0;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const RunResult result = run_scenario(read(text), seed);
-    // Readers keep up here: what is lost was read before, and its offset is given out a second time.
-    seen_from_outside +=
-        count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write);
+    // Readers keep up here: what is lost was read before, and its offset is given out a second
+    // time.
+    seen_from_outside += count_of(result, checkers::anomaly::inconsistent_offsets) +
+                         count_of(result, checkers::anomaly::lost_write);
     seen_from_inside += count_of(result, checkers::anomaly::acknowledged_not_durable);
   }
   REQUIRE(seen_from_outside > 0);
   REQUIRE(seen_from_inside > 0);
 }
 
-TEST_CASE("run: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say so") {
+TEST_CASE(
+    "run: a wiped sole broker has lost what was acknowledged, and both halves of the checkers say "
+    "so") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const RunResult result = run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
+    const RunResult result = run_scenario(
+        read(std::string(fault_free) + "[[fault]]\nat = \"2s\"\nkind = \"wipe\"\n"), seed);
     REQUIRE(result.outcome == RunResult::Outcome::safety);
-    REQUIRE(count_of(result, checkers::anomaly::inconsistent_offsets) + count_of(result, checkers::anomaly::lost_write) > 0);
+    REQUIRE(count_of(result, checkers::anomaly::inconsistent_offsets) +
+                count_of(result, checkers::anomaly::lost_write) >
+            0);
     REQUIRE(count_of(result, checkers::anomaly::acknowledged_not_durable) > 8);
     // All are counted, the first few are spelled out, with the names of the scenario.
     std::map<std::string, int> spelled_out;
     bool in_words = false;
     for (const checkers::Finding& found : result.findings) {
       ++spelled_out[found.anomaly];
-      in_words = in_words || to_text(found.sentence, result.history).find("value writer-1#") != std::string::npos;
+      in_words = in_words || to_text(found.sentence, result.history).find("value writer-1#") !=
+                                 std::string::npos;
     }
     REQUIRE(spelled_out["acknowledged-not-durable"] == 8);
     REQUIRE(in_words);
@@ -217,62 +237,80 @@ TEST_CASE("run: a wiped sole broker has lost what was acknowledged, and both hal
 
 TEST_CASE("run: clients find a broker again that keeps coming back under another address") {
   const std::string move = "[[fault]]\nkind = \"rename_host\"\nrestart_after = \"100ms\"\nat = ";
-  const RunResult result = run_scenario(read(std::string(fault_free) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
+  const RunResult result =
+      run_scenario(read(std::string(fault_free) + move + "\"1s\"\n" + move + "\"2s\"\n"), 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
   REQUIRE(result.metric("broker_starts") == 4);
-  const auto moved =
-      std::find_if(result.faults.begin(), result.faults.end(), [](const auto& f) { return f.kind == "rename_host"; });
+  const auto moved = std::find_if(result.faults.begin(), result.faults.end(),
+                                  [](const auto& f) { return f.kind == "rename_host"; });
   REQUIRE(moved != result.faults.end());
   REQUIRE(moved->count == 2);
   REQUIRE(result.log.vacuity.acknowledged > 50);
   REQUIRE(result.log.vacuity.acknowledged_read == result.log.vacuity.acknowledged);
 }
 
-TEST_CASE("run: a broker that ends on a sound disk is an unexpected error, also when there are faults of disks in the scenario") {
+TEST_CASE(
+    "run: a broker that ends on a sound disk is an unexpected error, also when there are faults of "
+    "disks in the scenario") {
   // The disk takes up to 2 ms, and the broker waits for one.
   const std::string text = std::string(fault_free) +
                            "[cluster.config]\n\"disk.timeout.ms\" = 1\n[liveness]\nbound = \"2s\"\n"
                            "[[fault]]\nat = \"2999ms\"\nkind = \"slow_disk\"\n";
   std::uint64_t unexpected_errors = 0;
   for (std::uint64_t seed = 1; seed <= 5; ++seed)
-    unexpected_errors += count_of(run_scenario(read(text), seed), checkers::anomaly::unexpected_error);
+    unexpected_errors +=
+        count_of(run_scenario(read(text), seed), checkers::anomaly::unexpected_error);
   REQUIRE(unexpected_errors > 0);
 }
 
 TEST_CASE("run: a broker that never comes back is a liveness violation, and no safety violation") {
-  const std::string text = std::string(fault_free) + "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
+  const std::string text =
+      std::string(fault_free) +
+      "[liveness]\nbound = \"1s\"\n[cluster.config]\n\"max.connections\" = 1\n";
   const RunResult result = run_scenario(read(text), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::no_progress) == 1);
 }
 
-TEST_CASE("run: a partition that takes no write for longer than the scenario allows is a liveness violation") {
-  const std::string text = std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
+TEST_CASE(
+    "run: a partition that takes no write for longer than the scenario allows is a liveness "
+    "violation") {
+  const std::string text =
+      std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"pause\"\nfor = \"2s\"\n";
   const RunResult result = run_scenario(read(text + "[liveness]\nwrite_stall = \"1s\"\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(result, checkers::anomaly::write_stall) == 2);  // in both partitions
-  REQUIRE(run_scenario(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome == RunResult::Outcome::valid);
+  REQUIRE(run_scenario(read(text + "[liveness]\nwrite_stall = \"3s\"\n"), 1).outcome ==
+          RunResult::Outcome::valid);
   REQUIRE(run_scenario(read(text), 1).outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("run: sends that take longer than is promised are a liveness violation, and no safety violation") {
-  const RunResult quick = run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
+TEST_CASE(
+    "run: sends that take longer than is promised are a liveness violation, and no safety "
+    "violation") {
+  const RunResult quick =
+      run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"20ms\"\n"), 1);
   REQUIRE(quick.outcome == RunResult::Outcome::valid);
-  const RunResult slow = run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
+  const RunResult slow =
+      run_scenario(read(std::string(fault_free) + "[checks]\nproduce_p99 = \"100us\"\n"), 1);
   REQUIRE(slow.outcome == RunResult::Outcome::liveness);
   REQUIRE(count_of(slow, checkers::anomaly::slow_produce) == 1);
 }
 
 TEST_CASE("run: a run that did not do what its scenario requires is not a pass") {
-  const RunResult result = run_scenario(read(std::string(fault_free) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
+  const RunResult result = run_scenario(
+      read(std::string(fault_free) + "[checks.require]\nmin_faults_overlapping = 1\n"), 1);
   REQUIRE(result.outcome == RunResult::Outcome::vacuous);
   REQUIRE(to_string(result.outcome) == "tested nothing");
   REQUIRE(count_of(result, checkers::anomaly::vacuous) == 1);
 }
 
-TEST_CASE("run: a run in which no client wrote or read anything proves nothing, though the cluster works") {
-  const std::string cluster = "duration = \"2s\"\n[cluster]\nbrokers = 3\n[[topic]]\nname = \"t\"\n";
+TEST_CASE(
+    "run: a run in which no client wrote or read anything proves nothing, though the cluster "
+    "works") {
+  const std::string cluster =
+      "duration = \"2s\"\n[cluster]\nbrokers = 3\n[[topic]]\nname = \"t\"\n";
   const std::string reader = "[[consumer]]\nname = \"reader\"\n";
   for (const std::string& clients : {std::string(), reader}) {
     const RunResult result = run_scenario(read(cluster + clients), 1);
@@ -285,11 +323,15 @@ TEST_CASE("run: a run in which no client wrote or read anything proves nothing, 
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("run: a fault for the next controller waits until one is elected, and does not happen if none is") {
+TEST_CASE(
+    "run: a fault for the next controller waits until one is elected, and does not happen if none "
+    "is") {
   const std::string cluster = std::string(fault_free) + "[cluster]\nbrokers = 3\n";
   const std::string waiting =
-      "[[fault]]\nat = \"500ms\"\nkind = \"pause\"\nnode = \"next controller\"\ndelay = \"2ms\"\nfor = \"1s\"\n";
-  const std::string death = "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"active controller\"\n";
+      "[[fault]]\nat = \"500ms\"\nkind = \"pause\"\nnode = \"next controller\"\ndelay = "
+      "\"2ms\"\nfor = \"1s\"\n";
+  const std::string death =
+      "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"active controller\"\n";
   const auto begins = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "pause", &FaultCount::kind) != result.ordered.end();
   };
@@ -301,13 +343,16 @@ TEST_CASE("run: a fault for the next controller waits until one is elected, and 
 }
 
 TEST_CASE("run: a broker's disk is replaced where others have its records, and nowhere else") {
-  const std::string cluster = std::string(fault_free) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
-  const std::string wipe = "[[fault]]\nat = \"1s\"\nkind = \"wipe\"\nnode = \"replaceable broker\"\n";
+  const std::string cluster =
+      std::string(fault_free) + "[cluster]\nbrokers = 3\ndedicated_controllers = true\n";
+  const std::string wipe =
+      "[[fault]]\nat = \"1s\"\nkind = \"wipe\"\nnode = \"replaceable broker\"\n";
   const auto wipes = [](const RunResult& result) {
     return std::ranges::find(result.ordered, "wipe", &FaultCount::kind) != result.ordered.end();
   };
   // Each broker has records that no other broker has.
-  const RunResult spared = run_scenario(read(cluster + wipe, {"topic[0].replication=1", "topic[0].partitions=6"}), 1);
+  const RunResult spared =
+      run_scenario(read(cluster + wipe, {"topic[0].replication=1", "topic[0].partitions=6"}), 1);
   REQUIRE_FALSE(wipes(spared));
   const RunResult result = run_scenario(read(cluster + wipe), 1);
   INFO(first_finding(result));
@@ -315,12 +360,15 @@ TEST_CASE("run: a broker's disk is replaced where others have its records, and n
   REQUIRE(result.outcome == RunResult::Outcome::valid);
 }
 
-TEST_CASE("run: what retention deletes is no longer expected, and a run in which it deletes nothing proves nothing") {
+TEST_CASE(
+    "run: what retention deletes is no longer expected, and a run in which it deletes nothing "
+    "proves nothing") {
   const Scenario scenario = read_file("retention-slow-follower");
   const RunResult result = run_scenario(scenario, 1);
   INFO(first_finding(result));
   REQUIRE(result.outcome == RunResult::Outcome::valid);
-  const RunResult kept = run_scenario(read_file("retention-slow-follower", {"cluster.config.\"log.retention.bytes\"=-1"}), 1);
+  const RunResult kept = run_scenario(
+      read_file("retention-slow-follower", {"cluster.config.\"log.retention.bytes\"=-1"}), 1);
   REQUIRE(kept.outcome == RunResult::Outcome::vacuous);
 }
 
@@ -352,8 +400,9 @@ TEST_CASE("run: a known mistake that is put back is found, and nothing without i
 }
 
 TEST_CASE("run: every scenario of the repository comes to what it expects") {
-  for (const char* name : {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write", "slow-disk",
-                           "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {
+  for (const char* name :
+       {"power-loss", "fsync-trap", "torn-write", "disk-full", "bit-rot", "misdirected-write",
+        "slow-disk", "clock-step", "flaky-network", "half-open", "kill-loop", "random"}) {
     for (std::uint64_t seed = 1; seed <= 2; ++seed) {
       const RunResult result = run_scenario(read_file(name), seed);
       INFO(name << ", seed " << seed << ": " << first_finding(result));
@@ -362,7 +411,9 @@ TEST_CASE("run: every scenario of the repository comes to what it expects") {
   }
 }
 
-TEST_CASE("run: with the page cache for a disk, lost writes are found, and numbers are missing of what producers sent") {
+TEST_CASE(
+    "run: with the page cache for a disk, lost writes are found, and numbers are missing of what "
+    "producers sent") {
   std::uint64_t lost = 0;
   std::uint64_t gaps = 0;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -374,11 +425,16 @@ TEST_CASE("run: with the page cache for a disk, lost writes are found, and numbe
   REQUIRE(gaps > 0);
 }
 
-TEST_CASE("run: who follows a run is told what servers do and what is done to them, and changes nothing by it") {
-  const Scenario scenario = read(std::string(fault_free) + "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
-                                 "node = \"leader of t-0\"\n");
+TEST_CASE(
+    "run: who follows a run is told what servers do and what is done to them, and changes nothing "
+    "by it") {
+  const Scenario scenario =
+      read(std::string(fault_free) +
+           "[cluster]\nbrokers = 3\n[[fault]]\nat = \"1s\"\nkind = \"kill\"\n" +
+           "node = \"leader of t-0\"\n");
   std::vector<checkers::RunEvent> events;
-  const RunResult followed = run_scenario(scenario, 1, {.on_event = [&](const RunEvent& event) { events.push_back(event); }});
+  const RunResult followed = run_scenario(
+      scenario, 1, {.on_event = [&](const RunEvent& event) { events.push_back(event); }});
   REQUIRE(followed.hash == run_scenario(scenario, 1).hash);
   const auto told = [&](std::string_view who, std::string_view what) {
     return std::any_of(events.begin(), events.end(), [&](const checkers::RunEvent& event) {
@@ -392,29 +448,39 @@ TEST_CASE("run: who follows a run is told what servers do and what is done to th
   REQUIRE(told("", "the workload begins"));
   REQUIRE_FALSE(told("writer", ""));
   REQUIRE_FALSE(told("", "client."));
-  REQUIRE(std::is_sorted(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
+  REQUIRE(std::is_sorted(events.begin(), events.end(),
+                         [](const auto& a, const auto& b) { return a.at < b.at; }));
 }
 
-TEST_CASE("run: all times of a result count from the start of the workload, as those of its faults do") {
-  const RunResult result = run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
+TEST_CASE(
+    "run: all times of a result count from the start of the workload, as those of its faults do") {
+  const RunResult result =
+      run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\n"), 1);
   REQUIRE(result.set_up_time > Duration::zero());
   REQUIRE(result.history.operations.front().invoked < Time(100ms));
-  const auto kill = std::ranges::find(result.history.faults, "kill", &checkers::FaultInterval::name);
+  const auto kill =
+      std::ranges::find(result.history.faults, "kill", &checkers::FaultInterval::name);
   REQUIRE(kill != result.history.faults.end());
   REQUIRE(kill->begin == Time(1s));
 }
 
-TEST_CASE("run: the history knows its clients and servers by the names of the scenario, also those that started again") {
+TEST_CASE(
+    "run: the history knows its clients and servers by the names of the scenario, also those that "
+    "started again") {
   const RunResult result =
-      run_scenario(read(std::string(fault_free) + "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"), 1);
+      run_scenario(read(std::string(fault_free) +
+                        "[[fault]]\nat = \"1s\"\nkind = \"kill\"\nnode = \"reader-0\"\n"),
+                   1);
   const checkers::Names& names = result.history.names;
   std::map<std::string, int> starts;
   for (const auto& [process, name] : names.processes) ++starts[name];
-  REQUIRE(starts == std::map<std::string, int>{{"writer-0", 1}, {"writer-1", 1}, {"reader-0", 2}, {"final-reader", 1}});
+  REQUIRE(starts == std::map<std::string, int>{
+                        {"writer-0", 1}, {"writer-1", 1}, {"reader-0", 2}, {"final-reader", 1}});
   REQUIRE(names.value(record_number(1, 17)) == "writer-1#17");
   REQUIRE(names.nodes.size() == 1);
   for (const checkers::LogOperation& operation : result.history.operations) {
     if (operation.kind == checkers::OperationKind::send)
-      REQUIRE(names.sender(result.history.records_of(operation).front().value) == names.process(operation.process));
+      REQUIRE(names.sender(result.history.records_of(operation).front().value) ==
+              names.process(operation.process));
   }
 }

@@ -48,13 +48,16 @@ kind = "kill"
 }
 
 const FaultSpec* find(const Scenario& scenario, std::string_view id) {
-  const auto found = std::find_if(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& f) { return f.id == id; });
+  const auto found = std::find_if(scenario.faults.begin(), scenario.faults.end(),
+                                  [&](const FaultSpec& f) { return f.id == id; });
   return found == scenario.faults.end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-TEST_CASE("sampling: the faults of a run are explicit, in order of time, within the workload, and complete") {
+TEST_CASE(
+    "sampling: the faults of a run are explicit, in order of time, within the workload, and "
+    "complete") {
   const Scenario sampled = sample(stormy(), 7).scenario;
   REQUIRE(sampled.faults.size() > 20);
   REQUIRE(sampled.chaos == Chaos{});
@@ -81,7 +84,9 @@ TEST_CASE("sampling: a sampled scenario is a scenario file, and sampled again it
   }
 }
 
-TEST_CASE("sampling: seeds differ") { REQUIRE_FALSE(sample(stormy(), 1).scenario == sample(stormy(), 2).scenario); }
+TEST_CASE("sampling: seeds differ") {
+  REQUIRE_FALSE(sample(stormy(), 1).scenario == sample(stormy(), 2).scenario);
+}
 
 TEST_CASE("sampling: a broker is never cut off from itself") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "60s"
@@ -107,7 +112,9 @@ peer = "brokers"
   REQUIRE(cuts > 200);
 }
 
-TEST_CASE("sampling: a fault that can hit nothing under a seed is left out, and what is sampled is a scenario file") {
+TEST_CASE(
+    "sampling: a fault that can hit nothing under a seed is left out, and what is sampled is a "
+    "scenario file") {
   const ReadScenario read = read_scenario(kafka_system(), R"(duration = "10s"
 [cluster]
 brokers = [1, 3]
@@ -158,7 +165,8 @@ TEST_CASE("sampling: taking a family away moves no fault of another") {
   }
 }
 
-TEST_CASE("sampling: taking an explicit fault away moves nothing, not even of the other of its kind") {
+TEST_CASE(
+    "sampling: taking an explicit fault away moves nothing, not even of the other of its kind") {
   Scenario whole = stormy();
   whole.faults.push_back(whole.faults.back());
   whole.faults.back().at = {21s, 25s};
@@ -203,7 +211,8 @@ TEST_CASE("sampling: the swarm switches each family, knob and client on its own,
     const bool power_loss = find(sampled.scenario, "power_loss-0") != nullptr;
     const bool reset = find(sampled.scenario, "reset-0") != nullptr;
     const auto& mask = sampled.mask;
-    REQUIRE(power_loss == (std::find(mask.begin(), mask.end(), "chaos.power_loss off") == mask.end()));
+    REQUIRE(power_loss ==
+            (std::find(mask.begin(), mask.end(), "chaos.power_loss off") == mask.end()));
     REQUIRE(spec_of(sampled.scenario).producers.size() == 1);
     with_power_loss += power_loss ? 1 : 0;
     with_both += power_loss && reset ? 1 : 0;
@@ -217,7 +226,9 @@ TEST_CASE("sampling: the swarm switches each family, knob and client on its own,
   REQUIRE(with_reader < 130);
 }
 
-TEST_CASE("sampling: what the code does of its own accord is switched by the swarm, and stands in the sampled scenario") {
+TEST_CASE(
+    "sampling: what the code does of its own accord is switched by the swarm, and stands in the "
+    "sampled scenario") {
   Scenario scenario = stormy();
   scenario.buggify = true;
   REQUIRE(sample(scenario, 1).scenario.buggify);  // this swarm is of knobs alone
@@ -238,10 +249,12 @@ TEST_CASE("sampling: a knob's value is in the broker's configuration of the run"
   scenario.swarm.clear();
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Scenario sampled = sample(scenario, seed).scenario;
-    const std::int64_t bytes = std::stoll(spec_of(sampled).cluster.config.at("log.segment.bytes").text);
+    const std::int64_t bytes =
+        std::stoll(spec_of(sampled).cluster.config.at("log.segment.bytes").text);
     REQUIRE(bytes >= 4096);
     REQUIRE(bytes <= 65536);
-    const std::string flush = spec_of(sampled).cluster.config.at("log.flush.interval.messages").text;
+    const std::string flush =
+        spec_of(sampled).cluster.config.at("log.flush.interval.messages").text;
     REQUIRE((flush == "1" || flush == "10"));
   }
 }
@@ -255,7 +268,8 @@ TEST_CASE("sampling: no seed cuts the core to a majority while an admin changes 
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const Scenario sampled = sample(scenario, seed).scenario;
     const bool majority = spec_of(sampled).liveness.core == CoreKind::majority;
-    REQUIRE(spec_of(sampled).admins.size() == (majority ? spec_of(scenario).admins.size() - 1 : spec_of(scenario).admins.size()));
+    REQUIRE(spec_of(sampled).admins.size() ==
+            (majority ? spec_of(scenario).admins.size() - 1 : spec_of(scenario).admins.size()));
     cut += majority ? 1 : 0;
   }
   REQUIRE(cut > 10);

@@ -10,16 +10,21 @@ namespace {
 
 Time at(std::int64_t seconds) { return Time{} + std::chrono::seconds(seconds); }
 
-void change(SettingChanges& changes, const char* value, std::int64_t from, std::int64_t to, ChangeOutcome outcome) {
+void change(SettingChanges& changes, const char* value, std::int64_t from, std::int64_t to,
+            ChangeOutcome outcome) {
   const std::size_t number = changes.begun("t", "min.insync.replicas", value, at(from));
   if (outcome != ChangeOutcome::unknown) changes.ended(number, outcome, at(to));
 }
 
-bool may_be(const SettingChanges& changes, const char* value) { return changes.may_be("t", "min.insync.replicas", value); }
+bool may_be(const SettingChanges& changes, const char* value) {
+  return changes.may_be("t", "min.insync.replicas", value);
+}
 
 }  // namespace
 
-TEST_CASE("setting changes: what was confirmed last holds, or what had no response, and nothing that was refused") {
+TEST_CASE(
+    "setting changes: what was confirmed last holds, or what had no response, and nothing that was "
+    "refused") {
   SettingChanges changes;
   change(changes, "1", 0, 1, ChangeOutcome::confirmed);
   change(changes, "2", 2, 3, ChangeOutcome::unknown);

@@ -22,13 +22,15 @@ struct Verified {
 
 verify::Plan plan_to_verify() {
   verify::Plan plan{.name = "v", .records_per_second = 30, .wait_max = 20s};
-  for (std::int32_t id = 1; id <= brokers; ++id) plan.cluster.bootstrap.push_back(ClusterWorld::address(id));
+  for (std::int32_t id = 1; id <= brokers; ++id)
+    plan.cluster.bootstrap.push_back(ClusterWorld::address(id));
   plan.cluster.connection.request_timeout = 2s;
   return plan;
 }
 
 /// The load lasts as long as `drill`.
-Verified verified_during(const verify::Plan& plan, const std::function<void(ClusterWorld&)>& drill) {
+Verified verified_during(const verify::Plan& plan,
+                         const std::function<void(ClusterWorld&)>& drill) {
   ClusterWorld cluster(brokers);
   Verified verified;
   bool started = false;
@@ -64,7 +66,9 @@ Verified verified_during(const verify::Plan& plan, const std::function<void(Clus
 
 }  // namespace
 
-TEST_CASE("verify: groups and transactions of each protocol lose nothing while one broker after the other loses power") {
+TEST_CASE(
+    "verify: groups and transactions of each protocol lose nothing while one broker after the "
+    "other loses power") {
   using enum client::GroupProtocol;
   verify::Plan plan = plan_to_verify();
   plan.groups = plan.transactions = true;
@@ -88,12 +92,15 @@ TEST_CASE("verify: groups and transactions of each protocol lose nothing while o
 }
 
 TEST_CASE("verify: a cluster without faults has no outage") {
-  const Verified verified = verified_during(plan_to_verify(), [](ClusterWorld& cluster) { cluster.world.run_for(3s); });
+  const Verified verified =
+      verified_during(plan_to_verify(), [](ClusterWorld& cluster) { cluster.world.run_for(3s); });
   CHECK(verified.verdict.counts.empty());
   CHECK(verified.outages.empty());
 }
 
-TEST_CASE("verify: a cluster that stays down has an outage without an end, no final read, and keeps the topic") {
+TEST_CASE(
+    "verify: a cluster that stays down has an outage without an end, no final read, and keeps the "
+    "topic") {
   const Verified verified = verified_during(plan_to_verify(), [](ClusterWorld& cluster) {
     for (std::int32_t id = 1; id <= brokers; ++id) cluster.crash(id);
     cluster.world.run_for(3s);

@@ -55,8 +55,11 @@ TEST_CASE("property: one that holds is asked of every seed, in this process") {
   CHECK(asked == 3);
 }
 
-TEST_CASE("property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
-  const auto starts_for_audit_only = [](const harness::RunResult& run) { return run.metric("broker_starts") == 2; };
+TEST_CASE(
+    "property: one of a cluster that is false is shrunk, and the printed scenario fails again") {
+  const auto starts_for_audit_only = [](const harness::RunResult& run) {
+    return run.metric("broker_starts") == 2;
+  };
   const CheckResult result = check_property(lone_broker, {1, 10}, starts_for_audit_only);
   INFO(result);
   REQUIRE_FALSE(result);
@@ -65,11 +68,14 @@ TEST_CASE("property: one of a cluster that is false is shrunk, and the printed s
   CHECK(spec_of(result.counterexample->scenario).producers.size() == 1);
   const std::uint64_t seed = result.counterexample->seed;
   const std::string printed = result.text.substr(result.text.find("\n\n"));
-  CHECK(check_property(printed, {seed, seed}, starts_for_audit_only, {.shrink_for = 0s}).counterexample.has_value());
+  CHECK(check_property(printed, {seed, seed}, starts_for_audit_only, {.shrink_for = 0s})
+            .counterexample.has_value());
 }
 
 TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too small to keep it") {
-  const auto busy = [](const harness::RunResult& run) { return run.log.vacuity.acknowledged >= 60; };
+  const auto busy = [](const harness::RunResult& run) {
+    return run.log.vacuity.acknowledged >= 60;
+  };
   const CheckResult result = check_property(lone_broker, {1, 10}, busy, {.jobs = 2});
   REQUIRE_FALSE(result);
   harness::Scenario fault_free = result.counterexample->scenario;
@@ -77,7 +83,8 @@ TEST_CASE("property: what a fault broke is not shrunk to a scenario that is too 
   CHECK(busy(harness::run_scenario(fault_free, result.counterexample->seed)));
 }
 
-TEST_CASE("property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {
+TEST_CASE(
+    "property: a world of one's own is shrunk, whether its predicate is false, throws or crashes") {
   const int way = GENERATE(0, 1, 2);
   const auto predicate = [&](const sim::Options& options, Faults& faults) {
     if (starts_of_b(options, faults) == 1) return true;
@@ -85,7 +92,8 @@ TEST_CASE("property: a world of one's own is shrunk, whether its predicate is fa
     if (way == 2) std::abort();
     return false;
   };
-  const CheckResult result = check_property(two_nodes, {1, 10}, predicate, {.jobs = way == 2 ? 2u : 0u});
+  const CheckResult result =
+      check_property(two_nodes, {1, 10}, predicate, {.jobs = way == 2 ? 2u : 0u});
   REQUIRE_FALSE(result);
   CHECK(result.counterexample->needs == std::vector<std::string>{"kill of b at 0 s"});
   const std::vector<std::string> reasons{"is false", "b again", "signal 6"};
@@ -97,23 +105,34 @@ TEST_CASE("property: the page of a failure tells of the predicate") {
     return starts_of_b(options, faults) == 1 ? "" : "b again";
   };
   const auto never = [](const harness::RunResult&) { return "too slow for us"; };
-  REQUIRE_THAT(check_property(two_nodes, {1, 10}, once, {.out = "own"}).text, Catch::EndsWith("# report: own/report.html\n"));
-  CHECK_THAT(harness::load_text("own/report.txt").value(), Contains("b again") && Contains("was killed"));
+  REQUIRE_THAT(check_property(two_nodes, {1, 10}, once, {.out = "own"}).text,
+               Catch::EndsWith("# report: own/report.html\n"));
+  CHECK_THAT(harness::load_text("own/report.txt").value(),
+             Contains("b again") && Contains("was killed"));
   REQUIRE_FALSE(check_property(lone_broker, {1, 1}, never, {.shrink_for = {}, .out = "cluster"}));
   CHECK_THAT(harness::load_text("cluster/report.txt").value(), Contains("too slow for us"));
 }
 
 TEST_CASE("property: a test that cannot test anything does not pass") {
-  const auto refused = [](const CheckResult& result) { return result || result.counterexample ? "" : result.text; };
-  const auto runs = [](const sim::Options& options, Faults& faults) { return starts_of_b(options, faults) > 0; };
+  const auto refused = [](const CheckResult& result) {
+    return result || result.counterexample ? "" : result.text;
+  };
+  const auto runs = [](const sim::Options& options, Faults& faults) {
+    return starts_of_b(options, faults) > 0;
+  };
   CHECK(check_property(two_nodes, {1, 3}, runs));
   CHECK_THAT(refused(check_property(two_nodes, {3, 1}, runs)), Contains("{first, last}"));
-  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, [](const auto&, auto&) { return true; })), Contains("faults.run"));
-  CHECK_THAT(refused(check_property("system.servers = ['c']", {1, 3}, runs)), Contains("no such node"));
-  CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)), Contains("is taken"));
-  CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)), Contains("did you mean 'duration'"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, [](const auto&, auto&) { return true; })),
+             Contains("faults.run"));
+  CHECK_THAT(refused(check_property("system.servers = ['c']", {1, 3}, runs)),
+             Contains("no such node"));
+  CHECK_THAT(refused(check_property("system.servers = ['a', 'a']", {1, 3}, runs)),
+             Contains("is taken"));
+  CHECK_THAT(refused(check_property("duraton = '1s'", {1, 3}, runs)),
+             Contains("did you mean 'duration'"));
   CHECK_THAT(refused(check_property(lone_broker, {1, 3}, runs)), Contains("system.servers"));
-  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)), Contains("system: expected a text"));
+  CHECK_THAT(refused(check_property(two_nodes, {1, 3}, keeps_all_rules)),
+             Contains("system: expected a text"));
   const auto with = [&](const std::string& line) {
     return refused(check_property("system.servers = ['a']\n" + line, {1, 3}, runs));
   };
@@ -124,12 +143,15 @@ TEST_CASE("property: a test that cannot test anything does not pass") {
 
 TEST_CASE("property: RapidCheck samples valid scenarios, and shrinks them by our steps") {
   harness::Scenario last;
-  const bool passed = rc::check("this one is meant to fail", [&](const harness::Scenario& scenario) {
-    REQUIRE(harness::problems_of(scenario).empty());
-    if (std::ranges::count(scenario.faults, harness::FaultKind::kill, &harness::FaultSpec::kind) == 0) return true;
-    last = scenario;
-    return false;
-  });
+  const bool passed =
+      rc::check("this one is meant to fail", [&](const harness::Scenario& scenario) {
+        REQUIRE(harness::problems_of(scenario).empty());
+        if (std::ranges::count(scenario.faults, harness::FaultKind::kill,
+                               &harness::FaultSpec::kind) == 0)
+          return true;
+        last = scenario;
+        return false;
+      });
   REQUIRE_FALSE(passed);
   REQUIRE(last.faults.size() == 1);
   CHECK(last.faults[0].at.low == 0s);

@@ -32,24 +32,31 @@ constexpr auto stalled_disks = "kind = 'disk_stall', node = 'all brokers', for =
 TEST_CASE("measures: each holds without a fault, and is broken by one") {
   const auto [property, fault] = GENERATE(table<std::string, std::string>({
       {"measure = 'produce_latency', at_most = '100ms'", stalled_disks},
-      {"measure = 'end_to_end_latency', at_most = '300ms'", "kind = 'pause', node = 'reader-0', for = '5s'"},
+      {"measure = 'end_to_end_latency', at_most = '300ms'",
+       "kind = 'pause', node = 'reader-0', for = '5s'"},
       {"measure = 'throughput', at_least = 40", "kind = 'pause', node = 'writer-0', for = '800ms'"},
-      {"measure = 'consumer_lag', at_most = 20", "kind = 'pause', node = 'reader-0', for = '800ms'"},
-      {"measure = 'replica_lag', at_most = 10", "kind = 'pause', node = 'follower of orders-0', for = '2s'"},
-      {"measure = 'time_without_leader', at_most = '100ms'", "kind = 'kill', node = 'all brokers', restart_after = '300ms'"},
+      {"measure = 'consumer_lag', at_most = 20",
+       "kind = 'pause', node = 'reader-0', for = '800ms'"},
+      {"measure = 'replica_lag', at_most = 10",
+       "kind = 'pause', node = 'follower of orders-0', for = '2s'"},
+      {"measure = 'time_without_leader', at_most = '100ms'",
+       "kind = 'kill', node = 'all brokers', restart_after = '300ms'"},
   }));
   INFO(property);
   CHECK(verdict_on(property).empty());
-  CHECK_THAT(verdict_on(property + ", name = 'mine'", fault), Catch::StartsWith("property-broken: 'mine': "));
+  CHECK_THAT(verdict_on(property + ", name = 'mine'", fault),
+             Catch::StartsWith("property-broken: 'mine': "));
 }
 
 TEST_CASE("measures: a share, a span and topics narrow what is promised") {
   const std::string quick = "measure = 'produce_latency', at_most = '100ms', ";
   CHECK(verdict_on(quick + "share = '50%'", stalled_disks).empty());
-  CHECK_THAT(verdict_on(quick + "share = '95%'", stalled_disks), Catch::Contains("was above 100ms in "));
+  CHECK_THAT(verdict_on(quick + "share = '95%'", stalled_disks),
+             Catch::Contains("was above 100ms in "));
   CHECK(verdict_on(quick + "until = '900ms'", stalled_disks).empty());
   CHECK(verdict_on(quick + "from = '2500ms'", stalled_disks).empty());
-  CHECK(verdict_on(quick + "topics = ['idle']") == "vacuous: produce_latency of idle had nothing to measure");
+  CHECK(verdict_on(quick + "topics = ['idle']") ==
+        "vacuous: produce_latency of idle had nothing to measure");
 }
 
 TEST_CASE("measures: a bound that cannot fail, or is of the wrong kind, is refused") {

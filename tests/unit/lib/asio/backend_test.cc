@@ -25,10 +25,12 @@ using namespace faultline;
 
 namespace {
 
-bool uring_available() { return RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value(); }
+bool uring_available() {
+  return RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value();
+}
 
-// Runs `body` in a child process in which the kernel refuses io_uring_setup, as container runtimes have it. Returns: its exit
-// status.
+// Runs `body` in a child process in which the kernel refuses io_uring_setup, as container runtimes
+// have it. Returns: its exit status.
 template <class Body>
 int without_uring(Body&& body) {
   const pid_t child = fork();
@@ -60,19 +62,24 @@ TEST_CASE("backend: each is what was asked for, and says so") {
   CHECK(open_world(IoBackend::automatic)->backend_name() == (available ? "io_uring" : "epoll"));
 }
 
-TEST_CASE("backend: where the kernel forbids io_uring, automatic is epoll, and asking for io_uring is an error") {
+TEST_CASE(
+    "backend: where the kernel forbids io_uring, automatic is epoll, and asking for io_uring is an "
+    "error") {
   const int status = without_uring([] {
-    const Result<std::unique_ptr<RealWorld>> automatic = RealWorld::open({IoBackend::automatic, "", TraceLevel::error, ""});
+    const Result<std::unique_ptr<RealWorld>> automatic =
+        RealWorld::open({IoBackend::automatic, "", TraceLevel::error, ""});
     if (!automatic.has_value()) return 1;
     if ((*automatic)->backend_name() != "epoll") return 2;
-    const Result<std::unique_ptr<RealWorld>> uring = RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""});
+    const Result<std::unique_ptr<RealWorld>> uring =
+        RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""});
     if (uring.has_value()) return 3;
     return uring.error() == Errc::unsupported ? 0 : 4;
   });
   CHECK(status == 0);
 }
 
-TEST_CASE("backend: epoll and io_uring run in one process at the same time and talk to each other") {
+TEST_CASE(
+    "backend: epoll and io_uring run in one process at the same time and talk to each other") {
   if (!uring_available()) return;
   constexpr int rounds = 1000;
   std::promise<Endpoint> where;
@@ -92,12 +99,15 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
   });
   int responded = 0;
   open_world(IoBackend::epoll)->run([&](Env& env) {
-    const std::unique_ptr<Stream> stream = env.network.connect(where.get_future().get(), test_deadline(env)).value();
+    const std::unique_ptr<Stream> stream =
+        env.network.connect(where.get_future().get(), test_deadline(env)).value();
     for (int i = 0; i < rounds; ++i) {
       const std::string text = std::to_string(i);
       write_all(*stream, as_bytes(text), test_deadline(env)).value();
       std::string echo(text.size(), ' ');
-      read_exactly(*stream, {reinterpret_cast<std::uint8_t*>(echo.data()), echo.size()}, test_deadline(env)).value();
+      read_exactly(*stream, {reinterpret_cast<std::uint8_t*>(echo.data()), echo.size()},
+                   test_deadline(env))
+          .value();
       responded += echo == text ? 1 : 0;
     }
   });
@@ -105,10 +115,12 @@ TEST_CASE("backend: epoll and io_uring run in one process at the same time and t
   CHECK(responded == rounds);
 }
 
-// Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had left in them
-// (asio_prelude.h). Once as many entries as the ring holds had gone by, the completion of a cancellation was taken for that of an
-// idle connection.
-TEST_CASE("backend: a cancelled read ends no other connection's read, however long the ring has been in use") {
+// Asio's entries that cancel an operation used to carry what an earlier user of the ring's slot had
+// left in them (asio_prelude.h). Once as many entries as the ring holds had gone by, the completion
+// of a cancellation was taken for that of an idle connection.
+TEST_CASE(
+    "backend: a cancelled read ends no other connection's read, however long the ring has been in "
+    "use") {
   if (!uring_available()) return;
   constexpr int connections = 100;
   constexpr int entries_in_ring = 16384;  // Asio's io_uring_service::ring_size
@@ -128,7 +140,8 @@ TEST_CASE("backend: a cancelled read ends no other connection's read, however lo
       write_all(*clients[i], as_bytes("x"), test_deadline(env)).value();
       REQUIRE(servers[i]->read_some(buffer, test_deadline(env)).value() == 1);
     };
-    // Every slot has been used for a read of one of the connections, which then wait in their next read.
+    // Every slot has been used for a read of one of the connections, which then wait in their next
+    // read.
     for (std::size_t i = 0; i < 2 * entries_in_ring; ++i) exchange(i % connections);
     for (const std::unique_ptr<Stream>& stream : servers) {
       idle.spawn("idle", [&over, &ended_early, &env, &stream = *stream] {

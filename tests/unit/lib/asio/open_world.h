@@ -12,7 +12,8 @@
 namespace faultline {
 
 inline std::unique_ptr<RealWorld> open_world(IoBackend backend, const std::string& directory = "") {
-  Result<std::unique_ptr<RealWorld>> world = RealWorld::open({backend, directory, TraceLevel::error, ""});
+  Result<std::unique_ptr<RealWorld>> world =
+      RealWorld::open({backend, directory, TraceLevel::error, ""});
   REQUIRE(world.has_value());
   return std::move(*world);
 }

@@ -23,7 +23,8 @@ namespace {
 
 struct TemporaryDirectory {
   TemporaryDirectory() {
-    std::string pattern = (std::filesystem::temp_directory_path() / "faultline-asio-XXXXXX").string();
+    std::string pattern =
+        (std::filesystem::temp_directory_path() / "faultline-asio-XXXXXX").string();
     REQUIRE(mkdtemp(pattern.data()) != nullptr);
     path = pattern;
   }
@@ -36,7 +37,8 @@ struct TemporaryDirectory {
 
 const std::vector<IoBackend> backends = [] {
   std::vector<IoBackend> list{IoBackend::epoll};
-  if (RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value()) list.push_back(IoBackend::uring);
+  if (RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value())
+    list.push_back(IoBackend::uring);
   return list;
 }();
 
@@ -50,7 +52,9 @@ void over_each_backend(Body&& body) {
 
 }  // namespace
 
-TEST_CASE("real world: an exception that escapes a fiber ends the run and is rethrown, after all fibers have ended") {
+TEST_CASE(
+    "real world: an exception that escapes a fiber ends the run and is rethrown, after all fibers "
+    "have ended") {
   over_each_backend([](IoBackend backend) {
     const std::unique_ptr<RealWorld> world = open_world(backend);
     bool other_ended = false;
@@ -83,7 +87,9 @@ TEST_CASE("real world: nothing rare is ever done on purpose") {
   for (int i = 0; i < 1000; ++i) REQUIRE_FALSE(world->env().buggify.fires("anywhere"));
 }
 
-TEST_CASE("real world: SIGTERM and SIGINT are waited for instead of ending the process, in the order of arrival") {
+TEST_CASE(
+    "real world: SIGTERM and SIGINT are waited for instead of ending the process, in the order of "
+    "arrival") {
   over_each_backend([](IoBackend backend) {
     const std::unique_ptr<RealWorld> world = open_world(backend);
     world->run([&](Env& env) {
@@ -101,12 +107,15 @@ TEST_CASE("real world: SIGTERM and SIGINT are waited for instead of ending the p
   });
 }
 
-TEST_CASE("real world: running out of descriptors fails an accept with resource_exhausted, and the listener goes on") {
+TEST_CASE(
+    "real world: running out of descriptors fails an accept with resource_exhausted, and the "
+    "listener goes on") {
   over_each_backend([](IoBackend backend) {
     const std::unique_ptr<RealWorld> world = open_world(backend);
     world->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"127.0.0.1", 0}).value();
-      const std::unique_ptr<Stream> client = env.network.connect(listener->local(), test_deadline(env)).value();
+      const std::unique_ptr<Stream> client =
+          env.network.connect(listener->local(), test_deadline(env)).value();
       rlimit before{};
       REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
       // The lowest free descriptor is the first that the limit forbids.
@@ -128,9 +137,12 @@ TEST_CASE("real world: names are resolved, and an unknown name is unreachable") 
   over_each_backend([](IoBackend backend) {
     open_world(backend)->run([&](Env& env) {
       const std::unique_ptr<Listener> listener = env.network.listen({"localhost", 0}).value();
-      CHECK(env.network.connect({"localhost", listener->local().port}, test_deadline(env)).has_value());
-      CHECK(env.network.connect({"no-such-host.invalid", 9092}, test_deadline(env)).error() == Errc::unreachable);
-      CHECK(env.network.listen({"192.0.2.1", 0}).error() == Errc::unreachable);  // TEST-NET-1: never ours
+      CHECK(env.network.connect({"localhost", listener->local().port}, test_deadline(env))
+                .has_value());
+      CHECK(env.network.connect({"no-such-host.invalid", 9092}, test_deadline(env)).error() ==
+            Errc::unreachable);
+      // TEST-NET-1: never ours
+      CHECK(env.network.listen({"192.0.2.1", 0}).error() == Errc::unreachable);
       CHECK(env.network.listen({"", 9092}).error() == Errc::invalid_argument);
     });
   });
@@ -152,7 +164,9 @@ TEST_CASE("real world: a port that becomes free within a second can be listened 
   });
 }
 
-TEST_CASE("real world: the data directory is made with its parents, and without one the disk is unsupported") {
+TEST_CASE(
+    "real world: the data directory is made with its parents, and without one the disk is "
+    "unsupported") {
   const TemporaryDirectory directory;
   const std::string inner = directory.path + "/not/yet/there";
   open_world(IoBackend::epoll, inner)->run([](Env& env) {
@@ -176,19 +190,24 @@ TEST_CASE("real world: two worlds cannot hold the same data directory") {
   open_world(IoBackend::epoll, directory.path)->run([&](Env& env) {
     const std::unique_ptr<DirectoryLock> lock = env.disk.lock().value();
     Errc code = Errc::none;
-    std::thread([&] { other->run([&](Env& theirs) { code = theirs.disk.lock().error().code; }); }).join();
+    std::thread([&] {
+      other->run([&](Env& theirs) { code = theirs.disk.lock().error().code; });
+    }).join();
     CHECK(code == Errc::locked);
   });
 }
 
-TEST_CASE("real world: a call on a file that runs out of time may still take effect, and the world ends cleanly") {
+TEST_CASE(
+    "real world: a call on a file that runs out of time may still take effect, and the world ends "
+    "cleanly") {
   over_each_backend([](IoBackend backend) {
     const TemporaryDirectory directory;
     open_world(backend, directory.path)->run([](Env& env) {
       const std::unique_ptr<File> file = env.disk.open("f", OpenMode::create, no_deadline).value();
       const Slice piece = Slice::copy_of(std::string(1 << 20, 'x'));
       for (std::uint64_t i = 0; i < 100; ++i) {
-        const Result<> written = file->write_at(i << 20, std::span<const Slice>(&piece, 1), env.clock.now());
+        const Result<> written =
+            file->write_at(i << 20, std::span<const Slice>(&piece, 1), env.clock.now());
         if (!written.has_value()) CHECK(written.error() == Errc::timed_out);
       }
       // Changes are made in order, so this one comes after all that were given up on.
@@ -198,7 +217,9 @@ TEST_CASE("real world: a call on a file that runs out of time may still take eff
   });
 }
 
-TEST_CASE("real world: a small write, which needs no thread, overtakes no change of its file that was asked for before") {
+TEST_CASE(
+    "real world: a small write, which needs no thread, overtakes no change of its file that was "
+    "asked for before") {
   over_each_backend([](IoBackend backend) {
     const TemporaryDirectory directory;
     open_world(backend, directory.path)->run([](Env& env) {
@@ -206,7 +227,8 @@ TEST_CASE("real world: a small write, which needs no thread, overtakes no change
       const Slice large = Slice::copy_of(std::string(4 << 20, 'x'));
       const Slice small = Slice::copy_of("small");
       for (int round = 0; round < 20; ++round) {
-        const Result<> given_up = file->write_at(0, std::span<const Slice>(&large, 1), env.clock.now());
+        const Result<> given_up =
+            file->write_at(0, std::span<const Slice>(&large, 1), env.clock.now());
         if (!given_up.has_value()) CHECK(given_up.error() == Errc::timed_out);
         REQUIRE(file->write_at(0, std::span<const Slice>(&small, 1), no_deadline).has_value());
         CHECK(as_text(file->read_at(0, 5, no_deadline).value()) == "small");
@@ -223,10 +245,12 @@ TEST_CASE("real world: the trace writes a line per event at or above its level")
   static constexpr TracePoint loud{"test.loud", TraceLevel::info};
   const std::string path = directory.path + "/trace";
   {
-    const Result<std::unique_ptr<RealWorld>> world = RealWorld::open({IoBackend::epoll, "", TraceLevel::info, path});
+    const Result<std::unique_ptr<RealWorld>> world =
+        RealWorld::open({IoBackend::epoll, "", TraceLevel::info, path});
     REQUIRE(world.has_value());
     (*world)->env().trace.emit(quiet, {{"never", 1}});
-    (*world)->env().trace.emit(loud, {{"count", -7}, {"topic", "orders"}, {"text", "two words, \"quoted\"\n"}});
+    (*world)->env().trace.emit(
+        loud, {{"count", -7}, {"topic", "orders"}, {"text", "two words, \"quoted\"\n"}});
   }
   std::ifstream file(path);
   std::string stamp;

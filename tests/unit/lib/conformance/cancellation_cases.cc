@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::uint64_t some_bytes = 1024;
 
-/// Runs `call()` on a's node in a fiber that is cancelled while it waits. Returns: what the call returned, `none` for success.
+/// Runs `call()` on a's node in a fiber that is cancelled while it waits. Returns: what the call
+/// returned, `none` for success.
 template <class Call>
 Errc cancelled_while_waiting(Nodes& nodes, Call&& call) {
   Errc code = Errc::none;
@@ -43,7 +44,9 @@ void when_cancelled(Nodes& nodes, Calls&& calls) {
 TEST_CASE("cancellation: ends a suspended read, and the stream can be used by others afterwards") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
-    CHECK(cancelled_while_waiting(nodes, [&] { return receive_some(*c.client, 10, test_deadline(nodes.a)); }) == Errc::cancelled);
+    CHECK(cancelled_while_waiting(nodes, [&] {
+            return receive_some(*c.client, 10, test_deadline(nodes.a));
+          }) == Errc::cancelled);
     send(nodes.b, *c.server, "later");
     CHECK(receive(nodes.a, *c.client, 5) == "later");
   });
@@ -53,23 +56,28 @@ TEST_CASE("cancellation: ends a suspended write") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     const Slice block = Slice::copy_of(std::string(64 * 1024 * 1024, 'x'));
-    CHECK(cancelled_while_waiting(nodes, [&] { return write_all(*c.client, block.bytes(), test_deadline(nodes.a)); }) ==
-          Errc::cancelled);
+    CHECK(cancelled_while_waiting(nodes, [&] {
+            return write_all(*c.client, block.bytes(), test_deadline(nodes.a));
+          }) == Errc::cancelled);
   });
 }
 
 TEST_CASE("cancellation: ends a suspended accept, and the listener goes on") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.a.network.listen({nodes.a_host, 0}));
-    CHECK(cancelled_while_waiting(nodes, [&] { return listener->accept(test_deadline(nodes.a)); }) == Errc::cancelled);
-    const std::unique_ptr<Stream> client = need(nodes.b.network.connect(listener->local(), test_deadline(nodes.b)));
+    CHECK(cancelled_while_waiting(
+              nodes, [&] { return listener->accept(test_deadline(nodes.a)); }) == Errc::cancelled);
+    const std::unique_ptr<Stream> client =
+        need(nodes.b.network.connect(listener->local(), test_deadline(nodes.b)));
     CHECK(need(listener->accept(test_deadline(nodes.a))) != nullptr);
   });
 }
 
 TEST_CASE("cancellation: ends a sleep") {
-  in_every_world(
-      [](Nodes& nodes) { CHECK(cancelled_while_waiting(nodes, [&] { return sleep_until(no_deadline); }) == Errc::cancelled); });
+  in_every_world([](Nodes& nodes) {
+    CHECK(cancelled_while_waiting(nodes, [&] { return sleep_until(no_deadline); }) ==
+          Errc::cancelled);
+  });
 }
 
 TEST_CASE("cancellation: is sticky, so every network call of a cancelled fiber fails") {
@@ -81,11 +89,13 @@ TEST_CASE("cancellation: is sticky, so every network call of a cancelled fiber f
       const std::string text = "x";
       const Bytes piece = as_bytes(text);
       CHECK(code_of(receive_some(*c.client, 10, test_deadline(nodes.a))) == Errc::cancelled);
-      CHECK(code_of(c.client->write_some(std::span<const Bytes>(&piece, 1), test_deadline(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(c.client->write_some(std::span<const Bytes>(&piece, 1),
+                                         test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(c.client->shutdown_write()) == Errc::cancelled);
       CHECK(code_of(listener->accept(test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(nodes.a.network.listen({nodes.a_host, 0})) == Errc::cancelled);
-      CHECK(code_of(nodes.a.network.connect(c.listener->local(), test_deadline(nodes.a))) == Errc::cancelled);
+      CHECK(code_of(nodes.a.network.connect(c.listener->local(), test_deadline(nodes.a))) ==
+            Errc::cancelled);
       CHECK(code_of(sleep_until(test_deadline(nodes.a))) == Errc::cancelled);
       CHECK(code_of(yield()) == Errc::cancelled);
     });
@@ -95,7 +105,8 @@ TEST_CASE("cancellation: is sticky, so every network call of a cancelled fiber f
   });
 }
 
-TEST_CASE("cancellation: is sticky, so every disk call of a cancelled fiber fails and changes nothing") {
+TEST_CASE(
+    "cancellation: is sticky, so every disk call of a cancelled fiber fails and changes nothing") {
   in_every_world([](Nodes& nodes) {
     Disk& disk = nodes.a.disk;
     const Time deadline = test_deadline(nodes.a);
@@ -106,7 +117,8 @@ TEST_CASE("cancellation: is sticky, so every disk call of a cancelled fiber fail
     when_cancelled(nodes, [&] {
       const Slice other = Slice::copy_of("during");
       CHECK(code_of(file->read_at(0, some_bytes, deadline)) == Errc::cancelled);
-      CHECK(code_of(file->write_at(0, std::span<const Slice>(&other, 1), deadline)) == Errc::cancelled);
+      CHECK(code_of(file->write_at(0, std::span<const Slice>(&other, 1), deadline)) ==
+            Errc::cancelled);
       CHECK(code_of(file->sync(deadline)) == Errc::cancelled);
       CHECK(code_of(file->truncate(0, deadline)) == Errc::cancelled);
       CHECK(code_of(file->size()) == Errc::cancelled);
@@ -119,7 +131,8 @@ TEST_CASE("cancellation: is sticky, so every disk call of a cancelled fiber fail
       CHECK(code_of(disk.sync_dir("", deadline)) == Errc::cancelled);
       CHECK(code_of(disk.lock()) == Errc::cancelled);
     });
-    CHECK(need(disk.list("", deadline)) == std::vector<DirectoryEntry>{{"directory", true}, {"file", false}});
+    CHECK(need(disk.list("", deadline)) ==
+          std::vector<DirectoryEntry>{{"directory", true}, {"file", false}});
     CHECK(as_text(need(file->read_at(0, some_bytes, deadline))) == "before");
   });
 }
@@ -127,7 +140,8 @@ TEST_CASE("cancellation: is sticky, so every disk call of a cancelled fiber fail
 TEST_CASE("cancellation: a node that ends cancels the fibers that are left") {
   in_every_world([](Nodes& nodes) {
     // Captured by value where it outlives this body.
-    nodes.a.tasks.spawn_root("left over", [] { CHECK(sleep_until(no_deadline).error() == Errc::cancelled); });
+    nodes.a.tasks.spawn_root("left over",
+                             [] { CHECK(sleep_until(no_deadline).error() == Errc::cancelled); });
     need(yield());
   });
 }

@@ -26,7 +26,9 @@ TEST_CASE("clock: sleeping until a time that has passed lets others run and retu
   });
 }
 
-TEST_CASE("clock: sleepers wake in the order of their times, whatever the order in which they went to sleep") {
+TEST_CASE(
+    "clock: sleepers wake in the order of their times, whatever the order in which they went to "
+    "sleep") {
   in_every_world([](Nodes& nodes) {
     const Time start = nodes.a.clock.now();
     std::vector<int> order;
@@ -46,7 +48,8 @@ TEST_CASE("clock: a deadline that is shorter than one armed before comes first")
   in_every_world([](Nodes& nodes) {
     Event never;
     TaskGroup group(nodes.a.tasks);
-    group.spawn("long", [&] { CHECK(code_of(never.wait(test_deadline(nodes.a))) == Errc::cancelled); });
+    group.spawn("long",
+                [&] { CHECK(code_of(never.wait(test_deadline(nodes.a))) == Errc::cancelled); });
     need(yield());
     CHECK(code_of(never.wait(soon(nodes.a))) == Errc::timed_out);
     group.cancel();

@@ -122,7 +122,8 @@ TEST_CASE("directory: a directory with all in it can be renamed") {
   in_every_world([](Nodes& nodes) {
     need(nodes.a.disk.create_directory("topic-0", no_deadline));
     write_file(nodes, "topic-0/segment", "records");
-    const std::unique_ptr<File> open = need(nodes.a.disk.open("topic-0/segment", OpenMode::read, no_deadline));
+    const std::unique_ptr<File> open =
+        need(nodes.a.disk.open("topic-0/segment", OpenMode::read, no_deadline));
     need(nodes.a.disk.rename("topic-0", "topic-0-deleted", no_deadline));
     CHECK(names(nodes, "") == std::vector<std::string>{"topic-0-deleted/"});
     CHECK(content(nodes, "topic-0-deleted/segment") == "records");
@@ -130,7 +131,9 @@ TEST_CASE("directory: a directory with all in it can be renamed") {
   });
 }
 
-TEST_CASE("directory: the data directory is locked by one at a time, until the lock is destroyed or the node has ended") {
+TEST_CASE(
+    "directory: the data directory is locked by one at a time, until the lock is destroyed or the "
+    "node has ended") {
   for (const std::string& kind : world_kinds()) {
     INFO("world: " << kind);
     const std::unique_ptr<ConformanceWorld> world = make_world(kind);
@@ -146,7 +149,9 @@ TEST_CASE("directory: the data directory is locked by one at a time, until the l
   }
 }
 
-TEST_CASE("directory: create_directories makes all parents and may be repeated; remove_tree takes all away") {
+TEST_CASE(
+    "directory: create_directories makes all parents and may be repeated; remove_tree takes all "
+    "away") {
   in_every_world([](Nodes& nodes) {
     Disk& disk = nodes.a.disk;
     need(create_directories(disk, "a/b/c", no_deadline));

@@ -165,7 +165,8 @@ TEST_CASE("file: paths that lead out of the data directory, or nowhere, are refu
   in_every_world([](Nodes& nodes) {
     for (const std::string_view path : {"", "/f", "../f", "d/../f", "./f", "d//f", "f/", ".."}) {
       INFO("path: '" << path << "'");
-      CHECK(code_of(nodes.a.disk.open(path, OpenMode::create, no_deadline)) == Errc::invalid_argument);
+      CHECK(code_of(nodes.a.disk.open(path, OpenMode::create, no_deadline)) ==
+            Errc::invalid_argument);
       CHECK(code_of(nodes.a.disk.remove(path, no_deadline)) == Errc::invalid_argument);
       CHECK(code_of(nodes.a.disk.create_directory(path, no_deadline)) == Errc::invalid_argument);
     }
@@ -177,7 +178,9 @@ TEST_CASE("file: what was written is there after a clean restart") {
     INFO("world: " << kind);
     const std::unique_ptr<ConformanceWorld> world = make_world(kind);
     world->run([](Nodes& nodes) { need(put(*create(nodes, "f"), 0, "still here")); });
-    world->run(
-        [](Nodes& nodes) { CHECK(get(*need(nodes.a.disk.open("f", OpenMode::read, no_deadline)), 0, 100) == "still here"); });
+    world->run([](Nodes& nodes) {
+      CHECK(get(*need(nodes.a.disk.open("f", OpenMode::read, no_deadline)), 0, 100) ==
+            "still here");
+    });
   }
 }

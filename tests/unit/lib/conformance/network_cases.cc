@@ -11,11 +11,14 @@ TEST_CASE("network: a connection to a port without a listener is refused") {
       const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
       closed = listener->local();
     }
-    CHECK(code_of(nodes.a.network.connect(closed, test_deadline(nodes.a))) == Errc::connection_refused);
+    CHECK(code_of(nodes.a.network.connect(closed, test_deadline(nodes.a))) ==
+          Errc::connection_refused);
   });
 }
 
-TEST_CASE("network: port 0 chooses a free port, and a chosen port can be asked for again once it is free") {
+TEST_CASE(
+    "network: port 0 chooses a free port, and a chosen port can be asked for again once it is "
+    "free") {
   in_every_world([](Nodes& nodes) {
     std::unique_ptr<Listener> first = need(nodes.b.network.listen({nodes.b_host, 0}));
     const std::unique_ptr<Listener> second = need(nodes.b.network.listen({nodes.b_host, 0}));
@@ -47,7 +50,8 @@ TEST_CASE("network: a port is free for a new listener while connections of the o
   });
 }
 
-TEST_CASE("network: connections are established before they are accepted, and accepted one by one") {
+TEST_CASE(
+    "network: connections are established before they are accepted, and accepted one by one") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     constexpr int count = 20;
@@ -71,14 +75,16 @@ TEST_CASE("network: an accept that timed out can be followed by one that succeed
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     CHECK(code_of(listener->accept(soon(nodes.b))) == Errc::timed_out);
-    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
+    const std::unique_ptr<Stream> client =
+        need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
     const std::unique_ptr<Stream> server = need(listener->accept(test_deadline(nodes.b)));
     send(nodes.b, *server, "welcome");
     CHECK(receive(nodes.a, *client, 7) == "welcome");
   });
 }
 
-TEST_CASE("network: closing a listener ends its suspended accepts with closed, and all later ones") {
+TEST_CASE(
+    "network: closing a listener ends its suspended accepts with closed, and all later ones") {
   in_every_world([](Nodes& nodes) {
     const std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
     TaskGroup group(nodes.b.tasks);
@@ -95,14 +101,16 @@ TEST_CASE("network: closing a listener ends its suspended accepts with closed, a
     group.join();
     CHECK(ended == 3);
     CHECK(code_of(listener->accept(test_deadline(nodes.b))) == Errc::closed);
-    CHECK(code_of(nodes.a.network.connect(listener->local(), test_deadline(nodes.a))) == Errc::connection_refused);
+    CHECK(code_of(nodes.a.network.connect(listener->local(), test_deadline(nodes.a))) ==
+          Errc::connection_refused);
   });
 }
 
 TEST_CASE("network: connections that were never accepted are reset when the listener goes") {
   in_every_world([](Nodes& nodes) {
     std::unique_ptr<Listener> listener = need(nodes.b.network.listen({nodes.b_host, 0}));
-    const std::unique_ptr<Stream> client = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
+    const std::unique_ptr<Stream> client =
+        need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
     listener.reset();
     CHECK(code_of(receive_all(*client, test_deadline(nodes.a))) == Errc::connection_reset);
   });
@@ -132,7 +140,8 @@ TEST_CASE("network: hundreds of connections talk at the same time") {
     TaskGroup clients(nodes.a.tasks);
     for (int i = 0; i < count; ++i) {
       clients.spawn("client", [&, i] {
-        const std::unique_ptr<Stream> stream = need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
+        const std::unique_ptr<Stream> stream =
+            need(nodes.a.network.connect(listener->local(), test_deadline(nodes.a)));
         for (int round = 0; round < rounds; ++round) {
           const std::string text = std::to_string(i * rounds + round);
           send(nodes.a, *stream, text);

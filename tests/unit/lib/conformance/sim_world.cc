@@ -10,7 +10,8 @@ namespace {
 
 class SimConformanceWorld final : public ConformanceWorld {
  public:
-  explicit SimConformanceWorld(bool random_schedule) : world_({.seed = 1, .random_schedule = random_schedule}) {
+  explicit SimConformanceWorld(bool random_schedule)
+      : world_({.seed = 1, .random_schedule = random_schedule}) {
     const sim::NodeOptions stopped{.disk = {}, .clock = {}, .start = false};
     b_ = world_.add_node("b", {"b.example"}, [this](Env&) { (void)done_.wait(); }, stopped);
     a_ = world_.add_node("a", {"a.example"}, [this](Env& env) { run_body(env); }, stopped);

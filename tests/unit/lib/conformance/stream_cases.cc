@@ -42,13 +42,16 @@ TEST_CASE("stream: a read takes what has arrived, without waiting for the buffer
   });
 }
 
-TEST_CASE("stream: after the peer ended its side, what it sent is read, then the end, and writing goes on") {
+TEST_CASE(
+    "stream: after the peer ended its side, what it sent is read, then the end, and writing goes "
+    "on") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "question");
     need(c.client->shutdown_write());
     CHECK(need(receive_all(*c.server, test_deadline(nodes.b))) == "question");
-    CHECK(need(receive_some(*c.server, 10, test_deadline(nodes.b))).empty());  // the end stays the end
+    // the end stays the end
+    CHECK(need(receive_some(*c.server, 10, test_deadline(nodes.b))).empty());
     send(nodes.b, *c.server, "answer");
     need(c.server->shutdown_write());
     CHECK(need(receive_all(*c.client, test_deadline(nodes.a))) == "answer");
@@ -67,7 +70,8 @@ TEST_CASE("stream: the peer's end or reset is known before its last bytes are re
       } else {
         need(c.client->shutdown_write());
       }
-      for (const Time end = test_deadline(nodes.b); !c.server->peer_has_ended() && nodes.b.clock.now() < end;)
+      for (const Time end = test_deadline(nodes.b);
+           !c.server->peer_has_ended() && nodes.b.clock.now() < end;)
         need(sleep_until(nodes.b.clock.now() + 1ms));
       CHECK(c.server->peer_has_ended());
     });
@@ -115,7 +119,9 @@ TEST_CASE("stream: destroying an end with unread data resets the connection") {
   });
 }
 
-TEST_CASE("stream: after a reset the peer reads a prefix of what was sent, then connection_reset, for good") {
+TEST_CASE(
+    "stream: after a reset the peer reads a prefix of what was sent, then connection_reset, for "
+    "good") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     send(nodes.a, *c.client, "unread");
@@ -129,11 +135,13 @@ TEST_CASE("stream: after a reset the peer reads a prefix of what was sent, then 
     CHECK(std::string("unread").starts_with(seen));
     CHECK(code_of(part) == Errc::connection_reset);
     CHECK(code_of(receive_some(*c.server, 2, test_deadline(nodes.b))) == Errc::connection_reset);
-    CHECK(code_of(write_all(*c.server, as_bytes("x"), test_deadline(nodes.b))) == Errc::connection_reset);
+    CHECK(code_of(write_all(*c.server, as_bytes("x"), test_deadline(nodes.b))) ==
+          Errc::connection_reset);
   });
 }
 
-TEST_CASE("stream: a reset ends the suspended calls of the same end with closed, and all later ones") {
+TEST_CASE(
+    "stream: a reset ends the suspended calls of the same end with closed, and all later ones") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
     TaskGroup group(nodes.a.tasks);
@@ -160,7 +168,8 @@ TEST_CASE("stream: a peer that is gone is noticed by a writer that goes on writi
     c.server.reset();
     const std::string block(64 * 1024, 'x');
     Errc code = Errc::none;
-    while (code == Errc::none) code = code_of(write_all(*c.client, as_bytes(block), test_deadline(nodes.a)));
+    while (code == Errc::none)
+      code = code_of(write_all(*c.client, as_bytes(block), test_deadline(nodes.a)));
     CHECK(code == Errc::connection_reset);
   });
 }
@@ -180,14 +189,16 @@ TEST_CASE("stream: a read that times out has read nothing, and the stream goes o
 TEST_CASE("stream: a timed-out read does not disturb a write that waits on the same stream") {
   in_every_world([](Nodes& nodes) {
     Connection c = connect(nodes);
-    constexpr std::size_t total = 32 * 1024 * 1024;  // far more than the buffers between the two hold
+    // far more than the buffers between the two hold
+    constexpr std::size_t total = 32 * 1024 * 1024;
     const Slice block = Slice::copy_of(std::string(total, 'w'));
     TaskGroup group(nodes.a.tasks);
     group.spawn("writer", [&] {
       need(write_all(*c.client, block.bytes(), test_deadline(nodes.a)));
       need(c.client->shutdown_write());
     });
-    for (int round = 0; round < 3; ++round) CHECK(code_of(receive_some(*c.client, 10, soon(nodes.a))) == Errc::timed_out);
+    for (int round = 0; round < 3; ++round)
+      CHECK(code_of(receive_some(*c.client, 10, soon(nodes.a))) == Errc::timed_out);
     CHECK(need(receive_all(*c.server, test_deadline(nodes.b))).size() == total);
     group.join();
   });
@@ -202,7 +213,8 @@ TEST_CASE("stream: a writer waits for its reader, with bounded memory, and goes 
     std::size_t written = 0;
     Errc code = Errc::none;
     while (code == Errc::none && written < limit) {
-      const Result<std::size_t> count = c.client->write_some(std::span<const Bytes>(&piece, 1), soon(nodes.a));
+      const Result<std::size_t> count =
+          c.client->write_some(std::span<const Bytes>(&piece, 1), soon(nodes.a));
       code = code_of(count);
       if (count.has_value()) written += *count;
     }
@@ -211,7 +223,8 @@ TEST_CASE("stream: a writer waits for its reader, with bounded memory, and goes 
     CHECK(written < limit);
     TaskGroup group(nodes.b.tasks);
     std::size_t seen = 0;
-    group.spawn("reader", [&] { seen = need(receive_all(*c.server, test_deadline(nodes.b))).size(); });
+    group.spawn("reader",
+                [&] { seen = need(receive_all(*c.server, test_deadline(nodes.b))).size(); });
     need(write_all(*c.client, std::span<const Slice>(&block, 1), test_deadline(nodes.a)));
     need(c.client->shutdown_write());
     group.join();

@@ -56,25 +56,32 @@ inline Connection connect(Nodes& nodes) {
   Connection connection;
   connection.listener = need(nodes.b.network.listen({nodes.b_host, 0}));
   TaskGroup group(nodes.b.tasks);
-  group.spawn("accept", [&] { connection.server = need(connection.listener->accept(test_deadline(nodes.b))); });
-  connection.client = need(nodes.a.network.connect(connection.listener->local(), test_deadline(nodes.a)));
+  group.spawn("accept", [&] {
+    connection.server = need(connection.listener->accept(test_deadline(nodes.b)));
+  });
+  connection.client =
+      need(nodes.a.network.connect(connection.listener->local(), test_deadline(nodes.a)));
   group.join();
   return connection;
 }
 
-inline void send(Env& env, Stream& stream, std::string_view text) { need(write_all(stream, as_bytes(text), test_deadline(env))); }
+inline void send(Env& env, Stream& stream, std::string_view text) {
+  need(write_all(stream, as_bytes(text), test_deadline(env)));
+}
 
 /// Reads exactly `count` bytes.
 inline std::string receive(Env& env, Stream& stream, std::size_t count) {
   std::string text(count, '\0');
-  need(read_exactly(stream, {reinterpret_cast<std::uint8_t*>(text.data()), count}, test_deadline(env)));
+  need(read_exactly(stream, {reinterpret_cast<std::uint8_t*>(text.data()), count},
+                    test_deadline(env)));
   return text;
 }
 
 /// Reads at most `count` bytes with a single call.
 inline Result<std::string> receive_some(Stream& stream, std::size_t count, Time deadline) {
   std::string text(count, '\0');
-  text.resize(TRY(stream.read_some({reinterpret_cast<std::uint8_t*>(text.data()), count}, deadline)));
+  text.resize(
+      TRY(stream.read_some({reinterpret_cast<std::uint8_t*>(text.data()), count}, deadline)));
   return text;
 }
 

@@ -1,9 +1,10 @@
 // The conformance suite for the real and the simulated world. Every case is written once against
 // the Env interfaces, and must pass in each world.
 //
-// An executable of this suite is all *_cases.cc plus one file that defines world_kinds() and make_world(): real_world.cc (epoll
-// and io_uring) or sim_world.cc. A case must not depend on timing to pass: it may say "until the deadline", never "within a
-// second". Where the worlds differ, the simulator is wrong.
+// An executable of this suite is all *_cases.cc plus one file that defines world_kinds() and
+// make_world(): real_world.cc (epoll and io_uring) or sim_world.cc. A case must not depend on
+// timing to pass: it may say "until the deadline", never "within a second". Where the worlds
+// differ, the simulator is wrong.
 #pragma once
 
 #include <functional>
@@ -15,11 +16,13 @@
 
 namespace faultline::conformance {
 
-/// Two nodes that can reach each other. In the real world both are this process, and `a` and `b` may be the same Env.
+/// Two nodes that can reach each other. In the real world both are this process, and `a` and `b`
+/// may be the same Env.
 struct Nodes {
   Env& a;
   Env& b;
-  std::string a_host;  // a.network.listen({a_host, 0}) works, and b can connect to what its local() says
+  /// a.network.listen({a_host, 0}) works, and b can connect to what its local() says
+  std::string a_host;
   std::string b_host;
 };
 
@@ -27,9 +30,10 @@ class ConformanceWorld {
  public:
   virtual ~ConformanceWorld() = default;
 
-  /// Runs `body` as the first fiber of node a until it returns, then ends all other fibers of both nodes. An exception that
-  /// escapes any of them (a failed REQUIRE) is rethrown here. May be called again: the nodes have been restarted cleanly, with
-  /// the files they had. `body` may spawn fibers on b with a TaskGroup over b.tasks, and join it from a's fiber.
+  /// Runs `body` as the first fiber of node a until it returns, then ends all other fibers of both
+  /// nodes. An exception that escapes any of them (a failed REQUIRE) is rethrown here. May be
+  /// called again: the nodes have been restarted cleanly, with the files they had. `body` may spawn
+  /// fibers on b with a TaskGroup over b.tasks, and join it from a's fiber.
   virtual void run(std::function<void(Nodes&)> body) = 0;
 };
 

@@ -24,7 +24,8 @@ struct MonitoredWorld {
       const MonitoredServer server{
           .why_not_ready = [this] { return why_not_ready; },
           .write_metrics = [&](MetricsPage& page) { write(page, env); },
-          .certificates = [] { return std::vector<CertificateExpiry>{{"SSL", WallTime(1'800'000'000s)}}; }};
+          .certificates =
+              [] { return std::vector<CertificateExpiry>{{"SSL", WallTime(1'800'000'000s)}}; }};
       TaskGroup serving(env.tasks);
       serving.spawn("serve", [&] { static_cast<void>(endpoint.serve(server)); });
       while (!stops && sleep_until(env.clock.now() + 100ms)) {
@@ -37,7 +38,8 @@ struct MonitoredWorld {
   void write(MetricsPage& page, Env& env) {
     Metric& pages_metric = page.counter("pages_total", "Pages.");
     pages_metric.add(++pages);
-    if (padding_bytes > 0) pages_metric.add(0, Labels().with("padding", std::string(padding_bytes, 'x')));
+    if (padding_bytes > 0)
+      pages_metric.add(0, Labels().with("padding", std::string(padding_bytes, 'x')));
     static_cast<void>(sleep_until(env.clock.now() + page_time));
   }
 
@@ -83,12 +85,18 @@ std::string read_to_end(Stream& stream) {
 
 /// "200 ready\n"
 std::string status_and_body(const std::string& response) {
-  return response == "reset" ? response : response.substr(sizeof "HTTP/1.1", 4) + response.substr(response.find("\r\n\r\n") + 4);
+  return response == "reset" ? response
+                             : response.substr(sizeof "HTTP/1.1", 4) +
+                                   response.substr(response.find("\r\n\r\n") + 4);
 }
 
-std::string get_path(Env& env, const std::string& path) { return status_and_body(read_to_end(*send_get(env, path))); }
+std::string get_path(Env& env, const std::string& path) {
+  return status_and_body(read_to_end(*send_get(env, path)));
+}
 
-void pass_time(Env& env, Duration time) { REQUIRE(sleep_until(env.clock.now() + time).has_value()); }
+void pass_time(Env& env, Duration time) {
+  REQUIRE(sleep_until(env.clock.now() + time).has_value());
+}
 
 }  // namespace
 
@@ -100,9 +108,11 @@ TEST_CASE("endpoint: a server is alive from its start, and ready only while it s
     CHECK(get_path(env, "/metrics") == "503 the server is starting\n");
     pass_time(env, 2s);
     CHECK(get_path(env, "/ready") == "200 ready\n");
-    CHECK_THAT(get_path(env, "/metrics"),
-               Catch::Contains("\nfaultline_ready 1\n") &&
-                   Catch::Contains("\nfaultline_certificate_expiry_timestamp_seconds{listener=\"SSL\"} 1800000000\n"));
+    CHECK_THAT(
+        get_path(env, "/metrics"),
+        Catch::Contains("\nfaultline_ready 1\n") &&
+            Catch::Contains(
+                "\nfaultline_certificate_expiry_timestamp_seconds{listener=\"SSL\"} 1800000000\n"));
     monitored.why_not_ready = "fenced";
     CHECK(get_path(env, "/ready") == "503 fenced\n");
     monitored.stops = true;
@@ -114,7 +124,9 @@ TEST_CASE("endpoint: a server is alive from its start, and ready only while it s
 
 TEST_CASE("endpoint: other requests get the status that says what is wrong") {
   MonitoredWorld().as_client([](Env& env) {
-    const auto ask = [&](const std::string& text) { return status_and_body(read_to_end(*send_text(env, text))); };
+    const auto ask = [&](const std::string& text) {
+      return status_and_body(read_to_end(*send_text(env, text)));
+    };
     CHECK(get_path(env, "/").starts_with("404"));
     CHECK(ask("DELETE /metrics HTTP/1.1\r\n\r\n").starts_with("405"));
     CHECK(ask("\x16\x03\x01").starts_with("400"));
@@ -133,11 +145,14 @@ TEST_CASE("endpoint: requests that come during a page share the next one") {
     std::vector<std::unique_ptr<Stream>> later;
     for (int i = 0; i < 10; ++i) later.push_back(send_get(env, "/metrics"));
     CHECK_THAT(read_to_end(*first), Catch::Contains("\npages_total 1\n"));
-    for (const auto& stream : later) CHECK_THAT(read_to_end(*stream), Catch::Contains("\npages_total 2\n"));
+    for (const auto& stream : later)
+      CHECK_THAT(read_to_end(*stream), Catch::Contains("\npages_total 2\n"));
   });
 }
 
-TEST_CASE("endpoint: idle peers neither keep a scrape out nor end one that waits, and their connections are bounded") {
+TEST_CASE(
+    "endpoint: idle peers neither keep a scrape out nor end one that waits, and their connections "
+    "are bounded") {
   MonitoredWorld monitored;
   monitored.page_time = 2s;
   monitored.as_client([&](Env& env) {
@@ -149,7 +164,10 @@ TEST_CASE("endpoint: idle peers neither keep a scrape out nor end one that waits
     CHECK(get_path(env, "/health") == "200 alive\n");
     CHECK(env.clock.now() - began < 1s);
     CHECK(status_and_body(read_to_end(*waiting)).starts_with("200"));
-    const auto open = [&] { return std::ranges::count_if(idle, [](const auto& stream) { return !stream->peer_has_ended(); }); };
+    const auto open = [&] {
+      return std::ranges::count_if(idle,
+                                   [](const auto& stream) { return !stream->peer_has_ended(); });
+    };
     CHECK(open() > 0);
     CHECK(std::cmp_less_equal(open(), HttpEndpoint::connections_max));
     pass_time(env, HttpEndpoint::timeout);
@@ -157,7 +175,8 @@ TEST_CASE("endpoint: idle peers neither keep a scrape out nor end one that waits
   });
 }
 
-TEST_CASE("endpoint: the oldest peer that does not read is cut off when the pages take too much memory") {
+TEST_CASE(
+    "endpoint: the oldest peer that does not read is cut off when the pages take too much memory") {
   MonitoredWorld monitored;
   monitored.padding_bytes = HttpEndpoint::sending_bytes_max / 8;
   monitored.as_client([&](Env& env) {

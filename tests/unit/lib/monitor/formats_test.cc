@@ -23,11 +23,13 @@ TEST_CASE("http: other protocols and endless headers are refused") {
   CHECK(parse_http_request(std::string("\0\0\0\x20\0\x12", 6)).error() == Errc::malformed);
   CHECK(parse_http_request("\x16\x03\x01\x02").error() == Errc::malformed);
   CHECK(parse_http_request("OPTIONS * HTTP/1.1\r\n\r\n").error() == Errc::malformed);
-  CHECK(parse_http_request("GET / HTTP/1.1\r\nA: " + std::string(http_head_bytes_max, 'a') + "\r\n\r\n").error() ==
-        Errc::too_large);
+  CHECK(parse_http_request("GET / HTTP/1.1\r\nA: " + std::string(http_head_bytes_max, 'a') +
+                           "\r\n\r\n")
+            .error() == Errc::too_large);
 }
 
-TEST_CASE("metrics page: the samples of a metric stand together, in whatever order they were added") {
+TEST_CASE(
+    "metrics page: the samples of a metric stand together, in whatever order they were added") {
   MetricsPage page;
   Metric& size = page.gauge("size", "Bytes.");
   Metric& calls = page.counter("calls_total", "Calls.");
@@ -35,14 +37,16 @@ TEST_CASE("metrics page: the samples of a metric stand together, in whatever ord
   calls.add(0.25);
   size.add(UINT64_MAX, Labels().with("topic", "b"));
   CHECK(as_text(concatenate(page.finish()).bytes()) ==
-        "# HELP size Bytes.\n# TYPE size gauge\nsize{topic=\"a\",partition=\"0\"} 1\nsize{topic=\"b\"} 18446744073709551615\n"
+        "# HELP size Bytes.\n# TYPE size gauge\nsize{topic=\"a\",partition=\"0\"} "
+        "1\nsize{topic=\"b\"} 18446744073709551615\n"
         "# HELP calls_total Calls.\n# TYPE calls_total counter\ncalls_total 0.25\n");
 }
 
 TEST_CASE("metrics page: no name from a client can break a line or its encoding") {
   CHECK(Labels().with("g", "a\"} 1\nb\\").text() == R"(g="a\"} 1\nb\\")");
   CHECK(Labels().with("g", "\xc3\xa9\xf0\x9f\x98\x80").text() == "g=\"\xc3\xa9\xf0\x9f\x98\x80\"");
-  CHECK(Labels().with("g", "\xff\xc0\x80\xed\xa0\x80\xe2\x82").text() == R"(g="\\xff\\xc0\\x80\\xed\\xa0\\x80\\xe2\\x82")");
+  CHECK(Labels().with("g", "\xff\xc0\x80\xed\xa0\x80\xe2\x82").text() ==
+        R"(g="\\xff\\xc0\\x80\\xed\\xa0\\x80\\xe2\\x82")");
 }
 
 TEST_CASE("recent latencies: a quantile is at most an eighth too long") {
@@ -55,7 +59,9 @@ TEST_CASE("recent latencies: a quantile is at most an eighth too long") {
   }
 }
 
-TEST_CASE("recent latencies: one slow request in a hundred shows in the highest quantile, until it is two windows old") {
+TEST_CASE(
+    "recent latencies: one slow request in a hundred shows in the highest quantile, until it is "
+    "two windows old") {
   RecentLatencies latencies;
   for (int i = 0; i < 99; ++i) latencies.add(Time(), 1ms);
   latencies.add(Time(), 100h);

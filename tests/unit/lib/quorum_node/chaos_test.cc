@@ -68,13 +68,14 @@ void run(std::uint64_t seed, Totals& totals) {
     replace_a_voter(cluster, random, static_cast<std::size_t>(options.voters));
     ++totals.wiped;
   } else {
-    cluster.want_voters(
-        {0, 1, 2, static_cast<std::size_t>(options.voters)});  // the first observer instead of the other two, if any
+    // the first observer instead of the other two, if any
+    cluster.want_voters({0, 1, 2, static_cast<std::size_t>(options.voters)});
   }
   nemesis.run_until(Time{} + 5s);
   nemesis.repair();
   const auto reach = [&](std::string_view what, auto&& reached) {
-    if (!cluster.run_until(reached, 30s)) FAIL("not reached: " << what << "\n" << cluster.describe());
+    if (!cluster.run_until(reached, 30s))
+      FAIL("not reached: " << what << "\n" << cluster.describe());
   };
   reach("the wanted voters", [&] { return cluster.has_wanted_voters(); });
   cluster.stop_workload();
@@ -89,7 +90,9 @@ void run(std::uint64_t seed, Totals& totals) {
 
 }  // namespace
 
-TEST_CASE("quorum node: whatever breaks, all nodes come to one state, in which each acknowledged command is once") {
+TEST_CASE(
+    "quorum node: whatever breaks, all nodes come to one state, in which each acknowledged command "
+    "is once") {
   Totals totals;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) run(seed, totals);
   CHECK(totals.acknowledged > 50000);

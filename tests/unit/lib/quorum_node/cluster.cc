@@ -32,8 +32,10 @@ class Visible {
 
 }  // namespace
 
-Cluster::Cluster(const sim::Options& world, ClusterOptions options) : options_(std::move(options)), world_(world) {
-  for (int i = 0; i < options_.voters; ++i) add_machine({.high = 1, .low = ++directories_}, true, true);
+Cluster::Cluster(const sim::Options& world, ClusterOptions options)
+    : options_(std::move(options)), world_(world) {
+  for (int i = 0; i < options_.voters; ++i)
+    add_machine({.high = 1, .low = ++directories_}, true, true);
   for (int i = 0; i < options_.observers; ++i) add_observer(i % 2 == 0);
 }
 
@@ -57,7 +59,9 @@ void Cluster::wipe(std::size_t i) {
   machine(i).founder = false;
 }
 
-raft::Voter Cluster::voter(std::size_t i) const { return {machines_.at(i).key, host(i) + ":" + std::to_string(port)}; }
+raft::Voter Cluster::voter(std::size_t i) const {
+  return {machines_.at(i).key, host(i) + ":" + std::to_string(port)};
+}
 
 NodeConfig Cluster::config(std::size_t i) const {
   NodeConfig config;
@@ -76,14 +80,16 @@ void Cluster::live(std::size_t i, Env& env) {
   Result<std::unique_ptr<Node>> node = open(i, env, ledger);
   if (!node) {
     world_.restart(machine(i).sim, 100ms);
-    if (node.error() == Errc::corrupt) FAIL("machine " << i << " is damaged: " << to_string(node.error()));
+    if (node.error() == Errc::corrupt)
+      FAIL("machine " << i << " is damaged: " << to_string(node.error()));
     machine(i).ends.push_back(node.error());
     return;
   }
   const Visible visible(machine(i), **node, ledger);
   TaskGroup guests(env.tasks);
   if (machine(i).listens) guests.spawn("listener", [&] { listen(i, env, **node, guests); });
-  for (std::size_t p = 0; options_.workload && p < 3; ++p) guests.spawn("proposer", [&, p] { propose(env, **node, p); });
+  for (std::size_t p = 0; options_.workload && p < 3; ++p)
+    guests.spawn("proposer", [&, p] { propose(env, **node, p); });
   if (options_.workload) guests.spawn("reader", [&] { read(env, **node); });
   guests.spawn("administrator", [&] { administer(i, env, **node); });
   const Result<> ended = (*node)->run();
@@ -98,7 +104,8 @@ Result<std::unique_ptr<Node>> Cluster::open(std::size_t i, Env& env, Ledger& led
   Result<std::unique_ptr<Node>> node = Node::open(env, config, ledger);
   if (node || !(node.error() == Errc::not_found)) return node;
   std::vector<raft::Voter> voters;
-  for (std::size_t v = 0; machine(i).founder && v < static_cast<std::size_t>(options_.voters); ++v) {
+  for (std::size_t v = 0; machine(i).founder && v < static_cast<std::size_t>(options_.voters);
+       ++v) {
     const std::string endpoint = options_.moved ? "old-" + voter(v).endpoint : voter(v).endpoint;
     voters.push_back({{machine(v).key.node, {.high = 1, .low = v + 1}}, endpoint});
   }
@@ -115,7 +122,8 @@ void Cluster::listen(std::size_t i, Env& env, Node& node, TaskGroup& serving) {
     serving.spawn("accepted", [&node, stream = std::shared_ptr<Stream>(std::move(*accepted))] {
       FrameReader frames(*stream, frame_bytes_max);
       const Result<Slice> first = frames.next();
-      if (first && is_message_frame(*first)) node.serve(*stream, *first, [&frames] { return frames.next(); });
+      if (first && is_message_frame(*first))
+        node.serve(*stream, *first, [&frames] { return frames.next(); });
     });
   }
 }
@@ -172,8 +180,10 @@ void Cluster::change_voters(Node& node) {
     return std::ranges::any_of(wanted_, [&](std::size_t i) { return machine(i).key == key; });
   };
   const raft::VoterSet voters = node.core().voters();
-  const auto extra = std::ranges::find_if(voters, [&](const raft::Voter& voter) { return !wanted(voter.key); });
-  const auto missing = std::ranges::find_if(wanted_, [&](std::size_t i) { return !voters.contains(machine(i).key); });
+  const auto extra =
+      std::ranges::find_if(voters, [&](const raft::Voter& voter) { return !wanted(voter.key); });
+  const auto missing = std::ranges::find_if(
+      wanted_, [&](std::size_t i) { return !voters.contains(machine(i).key); });
   if (extra != voters.end() && voters.size() > 1) {
     node.remove_voter(extra->key);
   } else if (missing != wanted_.end()) {
@@ -183,14 +193,16 @@ void Cluster::change_voters(Node& node) {
 
 void Cluster::call(std::size_t i, const std::function<void(Env&, Node&)>& job) {
   machine(i).job = &job;
-  if (!run_until([&] { return machine(i).job == nullptr; }, 10s)) FAIL("machine " << i << " does nothing");
+  if (!run_until([&] { return machine(i).job == nullptr; }, 10s))
+    FAIL("machine " << i << " does nothing");
 }
 
 Cluster::Machine* Cluster::leader() {
   Machine* result = nullptr;
   for (Machine& machine : machines_) {
     if (machine.node == nullptr || !machine.node->core().leads()) continue;
-    if (result == nullptr || machine.node->core().term() > result->node->core().term()) result = &machine;
+    if (result == nullptr || machine.node->core().term() > result->node->core().term())
+      result = &machine;
   }
   return result;
 }
@@ -199,8 +211,9 @@ bool Cluster::has_wanted_voters() {
   const Machine* leader = this->leader();
   if (leader == nullptr) return false;
   const raft::VoterSet& voters = leader->node->core().voters_at_commit();
-  return voters.size() == wanted_.size() &&
-         std::ranges::all_of(wanted_, [&](std::size_t i) { return voters.contains(machine(i).key); });
+  return voters.size() == wanted_.size() && std::ranges::all_of(wanted_, [&](std::size_t i) {
+           return voters.contains(machine(i).key);
+         });
 }
 
 bool Cluster::run_until(const std::function<bool()>& reached, Duration timeout) {
@@ -225,7 +238,8 @@ std::string Cluster::describe() const {
     const std::string followed = core.leader() ? raft::to_string(*core.leader()) : "no leader";
     text += core.leads() ? ", leads" : ", follows " + followed;
     text += core.is_voter() ? ", votes" : ", observes";
-    text += ", log " + raft::to_string(core.log().base()) + " to " + raft::to_string(core.log().last());
+    text +=
+        ", log " + raft::to_string(core.log().base()) + " to " + raft::to_string(core.log().last());
     text += ", commit " + std::to_string(core.commit_index().value());
     text += ", applied " + std::to_string(machine.node->applied().value());
   }

@@ -29,7 +29,8 @@ struct ClusterOptions {
   std::uint64_t snapshot_after_bytes = std::uint64_t{4} << 20;
   bool workload = true;
   Duration pause{10ms};  // between proposals, at most
-  bool moved = false;    // since their log was written: its addresses of the first voters are out of use
+  /// since their log was written: its addresses of the first voters are out of use
+  bool moved = false;
 };
 
 class Cluster {

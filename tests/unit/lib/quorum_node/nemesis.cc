@@ -26,7 +26,8 @@ void Nemesis::act() {
       const sim::NodeId a = any();
       const sim::NodeId b = any();
       if (a == b) return;
-      return random_.chance({1, 2}) ? world.reset_connections(a, b) : world.forget_connections(a, b);
+      return random_.chance({1, 2}) ? world.reset_connections(a, b)
+                                    : world.forget_connections(a, b);
     }
     case 8: return disturb_disk();
     case 9: {
@@ -77,7 +78,8 @@ void Nemesis::disturb_disk() {
 }
 
 void Nemesis::hand_over() {
-  if (Cluster::Machine* const leader = cluster_.leader()) leader->node->transfer_leadership(std::nullopt);
+  if (Cluster::Machine* const leader = cluster_.leader())
+    leader->node->transfer_leadership(std::nullopt);
 }
 
 void Nemesis::repair() {

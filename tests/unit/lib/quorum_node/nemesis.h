@@ -9,7 +9,8 @@ namespace faultline::quorum::test {
 
 class Nemesis {
  public:
-  explicit Nemesis(Cluster& cluster) : cluster_(cluster), random_(cluster.world().random("nemesis").stream("quorum")) {}
+  explicit Nemesis(Cluster& cluster)
+      : cluster_(cluster), random_(cluster.world().random("nemesis").stream("quorum")) {}
 
   /// Takes a random action from time to time, until `end`.
   void run_until(Time end);

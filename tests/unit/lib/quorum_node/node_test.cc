@@ -82,8 +82,8 @@ TEST_CASE("quorum node: a late observer is given a snapshot, and then the rest")
 }
 
 TEST_CASE(
-    "quorum node: a snapshot that has rotted is sent to no node, and another one replaces it, in a cluster without news "
-    "too") {
+    "quorum node: a snapshot that has rotted is sent to no node, and another one replaces it, in a "
+    "cluster without news too") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 2000});
   cluster.world().run_for(5s);
   cluster.stop_workload();
@@ -95,9 +95,11 @@ TEST_CASE(
     cluster.call(i, [](Env& env, Node& node) {
       const raft::Position last = node.core().snapshot().last;
       for (const DirectoryEntry& entry : env.disk.list("quorum", no_deadline).value()) {
-        if (!entry.name.starts_with("snapshot-") || entry.name.find(std::to_string(last.index.value())) == std::string::npos)
+        if (!entry.name.starts_with("snapshot-") ||
+            entry.name.find(std::to_string(last.index.value())) == std::string::npos)
           continue;
-        const auto file = env.disk.open("quorum/" + entry.name, OpenMode::write, no_deadline).value();
+        const auto file =
+            env.disk.open("quorum/" + entry.name, OpenMode::write, no_deadline).value();
         const Slice garbage = Slice::copy_of("garbage");
         REQUIRE(file->write_at(100, std::span<const Slice>(&garbage, 1), no_deadline).has_value());
       }
@@ -110,7 +112,9 @@ TEST_CASE(
   finish(cluster);
 }
 
-TEST_CASE("quorum node: voters that are no longer where the log has them are found where the configuration has them") {
+TEST_CASE(
+    "quorum node: voters that are no longer where the log has them are found where the "
+    "configuration has them") {
   Cluster cluster({}, {.voters = 3, .observers = 2, .moved = true});
   await_leader(cluster);
   finish(cluster);
@@ -133,17 +137,21 @@ TEST_CASE("quorum node: old snapshots are removed") {
 TEST_CASE("quorum node: a file that a crash left half-written is gone after the next start") {
   Cluster cluster({}, {.voters = 1});
   await_leader(cluster);
-  cluster.call(
-      0, [](Env& env, Node&) { REQUIRE(env.disk.open("quorum/snapshot-1.tmp", OpenMode::create, no_deadline).has_value()); });
+  cluster.call(0, [](Env& env, Node&) {
+    REQUIRE(env.disk.open("quorum/snapshot-1.tmp", OpenMode::create, no_deadline).has_value());
+  });
   cluster.world().kill(cluster.machine(0).sim);
   cluster.world().restart(cluster.machine(0).sim, 1ms);
   cluster.call(0, [](Env& env, Node&) {
-    CHECK(env.disk.open("quorum/snapshot-1.tmp", OpenMode::read, no_deadline).error() == Errc::not_found);
+    CHECK(env.disk.open("quorum/snapshot-1.tmp", OpenMode::read, no_deadline).error() ==
+          Errc::not_found);
   });
   finish(cluster);
 }
 
-TEST_CASE("quorum node: what was proposed to a leader that is cut off never counts, if another entry replaced it") {
+TEST_CASE(
+    "quorum node: what was proposed to a leader that is cut off never counts, if another entry "
+    "replaced it") {
   Cluster cluster({}, {.voters = 3, .workload = false});
   Cluster::Machine& old = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -199,7 +207,8 @@ TEST_CASE("quorum node: leadership is handed to the node that it is offered to")
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a failed sync ends the node with the disk's error, and its waiters with it") {
+TEST_CASE(
+    "quorum node: a failed sync ends the node with the disk's error, and its waiters with it") {
   Cluster cluster({}, {.voters = 3, .observers = 1, .workload = false});
   Cluster::Machine& leader = await_leader(cluster);
   cluster.world().run_for(1s);
@@ -207,7 +216,8 @@ TEST_CASE("quorum node: a failed sync ends the node with the disk's error, and i
   cluster.call(i, [&](Env& env, Node& node) {
     cluster.world().fail_next_sync(leader.sim, "quorum/log");
     // With its followers gone it cannot be committed before the sync fails.
-    for (const Cluster::Machine& machine : cluster.machines()) cluster.world().clog(leader.sim, machine.sim);
+    for (const Cluster::Machine& machine : cluster.machines())
+      cluster.world().clog(leader.sim, machine.sim);
     const raft::ProposalOutcome outcome = node.propose({command_of(cluster.oracle().next_id())});
     CHECK(node.wait_applied(outcome.last, after(env.clock.now(), 1s)).error() == Errc::cancelled);
     CHECK(node.wait_applied(outcome.last, after(env.clock.now(), 1s)).error() == Errc::cancelled);
@@ -222,7 +232,9 @@ TEST_CASE("quorum node: a failed sync ends the node with the disk's error, and i
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a full disk ends the node, and with space again it goes on with everything that was acknowledged") {
+TEST_CASE(
+    "quorum node: a full disk ends the node, and with space again it goes on with everything that "
+    "was acknowledged") {
   const int voters = GENERATE(1, 3);
   Cluster cluster({}, {.voters = voters});
   const Cluster::Machine& leader = await_leader(cluster);
@@ -236,21 +248,27 @@ TEST_CASE("quorum node: a full disk ends the node, and with space again it goes 
   finish(cluster);
 }
 
-TEST_CASE("quorum node: one that is told to end does so in the middle of a write, and goes on where it was") {
+TEST_CASE(
+    "quorum node: one that is told to end does so in the middle of a write, and goes on where it "
+    "was") {
   Cluster cluster({}, {.voters = 1});
   for (int i = 0; i < 20; ++i) {
     await_leader(cluster);
     cluster.call(0, [&](Env& env, Node& node) {
-      REQUIRE(node.propose({command_of(cluster.oracle().next_id())}).rejection == raft::Rejection::none);
+      REQUIRE(node.propose({command_of(cluster.oracle().next_id())}).rejection ==
+              raft::Rejection::none);
       env.tasks.cancel_all();
     });
-    REQUIRE(cluster.run_until([&] { return cluster.machine(0).ends.size() > static_cast<std::size_t>(i); }, 1s));
+    REQUIRE(cluster.run_until(
+        [&] { return cluster.machine(0).ends.size() > static_cast<std::size_t>(i); }, 1s));
     CHECK(cluster.machine(0).ends.back() == Errc::cancelled);
   }
   finish(cluster);
 }
 
-TEST_CASE("quorum node: a voter that was wiped comes back as an observer, and becomes a voter again under load") {
+TEST_CASE(
+    "quorum node: a voter that was wiped comes back as an observer, and becomes a voter again "
+    "under load") {
   Cluster cluster({}, {.voters = 3, .snapshot_after_bytes = 3000});
   const raft::ReplicaKey before = await_leader(cluster).key;
   const auto i = static_cast<std::size_t>(before.node.value() - 1);
@@ -280,7 +298,9 @@ TEST_CASE("quorum node: a node of another cluster is not listened to") {
   CHECK(await_leader(cluster).node->core().term() == term);
 }
 
-TEST_CASE("quorum node: a node that was down during a change of all voters learns of the new ones from the old ones") {
+TEST_CASE(
+    "quorum node: a node that was down during a change of all voters learns of the new ones from "
+    "the old ones") {
   Cluster cluster({}, {.voters = 1, .observers = 4});
   await_leader(cluster);
   cluster.world().run_for(1s);
@@ -293,7 +313,8 @@ TEST_CASE("quorum node: a node that was down during a change of all voters learn
 }
 
 TEST_CASE(
-    "quorum node: observers follow a new leader three heartbeats after its election at the latest, however the old one went") {
+    "quorum node: observers follow a new leader three heartbeats after its election at the latest, "
+    "however the old one went") {
   enum class End : std::uint8_t { frozen, cut_off, killed };
   const raft::Config raft = raft_config(300ms);
   for (const End end : {End::frozen, End::cut_off, End::killed}) {
@@ -313,9 +334,11 @@ TEST_CASE(
       if (end == End::cut_off) cluster.world().partition({old.sim}, others);
       if (end == End::killed) cluster.world().kill(old.sim);
       const auto knows = [&](const Cluster::Machine& machine) {
-        return &machine == &old || (machine.node->core().term() > term && machine.node->core().leader().has_value());
+        return &machine == &old ||
+               (machine.node->core().term() > term && machine.node->core().leader().has_value());
       };
-      REQUIRE(cluster.run_until([&] { return std::ranges::count_if(cluster.machines(), knows) > 1; }, 10s));
+      REQUIRE(cluster.run_until(
+          [&] { return std::ranges::count_if(cluster.machines(), knows) > 1; }, 10s));
       cluster.world().run_for(3 * raft.heartbeat_interval);
       CHECK(std::ranges::all_of(cluster.machines(), knows));
     }
@@ -325,7 +348,8 @@ TEST_CASE(
 TEST_CASE("quorum node: a hundred observers cost little more than their heartbeats") {
   sim::Options options;
   options.trace_keep = sim::TraceKeep::none;
-  Cluster cluster(options, {.voters = 3, .observers = 100, .raft = raft_config(1s), .workload = false});
+  Cluster cluster(options,
+                  {.voters = 3, .observers = 100, .raft = raft_config(1s), .workload = false});
   const raft::Term term = await_leader(cluster).node->core().term();
   cluster.world().run_for(2s);
   const std::uint64_t before = cluster.world().event_count();

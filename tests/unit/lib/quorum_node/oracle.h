@@ -36,14 +36,16 @@ class Oracle {
   /// Records that a node has applied an entry. All nodes must apply the same entries.
   void applied(const raft::Entry& entry) {
     const auto index = static_cast<std::size_t>(entry.at.index.value());
-    if (index > log_.size() + 1 || index == 0) FAIL("entry " << index << " was applied before those in front of it");
+    if (index > log_.size() + 1 || index == 0)
+      FAIL("entry " << index << " was applied before those in front of it");
     const Seen seen{entry.at, id_of(entry)};
     if (index <= log_.size()) {
       if (log_[index - 1] != seen) FAIL("two nodes applied different entries at " << index);
       return;
     }
     log_.push_back(seen);
-    if (seen.id != no_id && !applied_.insert(seen.id).second) FAIL("command " << seen.id << " was applied twice");
+    if (seen.id != no_id && !applied_.insert(seen.id).second)
+      FAIL("command " << seen.id << " was applied twice");
   }
 
   /// Returns the commands in the entries up to `last`.
@@ -63,7 +65,9 @@ class Oracle {
     acknowledged_.insert(acknowledged_.end(), ids.begin(), ids.end());
     acknowledged_to_ = std::max(acknowledged_to_, last);
   }
-  void refused(const std::vector<Id>& ids) { refused_.insert(refused_.end(), ids.begin(), ids.end()); }
+  void refused(const std::vector<Id>& ids) {
+    refused_.insert(refused_.end(), ids.begin(), ids.end());
+  }
 
   /// A read that begins now must see the entries up to this index.
   raft::Index acknowledged_to() const { return acknowledged_to_; }
@@ -74,7 +78,8 @@ class Oracle {
       if (!applied_.contains(id)) FAIL("command " << id << " was acknowledged and is not there");
     }
     for (const Id id : refused_) {
-      if (applied_.contains(id)) FAIL("command " << id << " was said to have been replaced, and is there");
+      if (applied_.contains(id))
+        FAIL("command " << id << " was said to have been replaced, and is there");
     }
   }
 
@@ -100,14 +105,17 @@ class Ledger final : public StateMachine {
 
   Result<> check_command(const Slice&) const override { return {}; }
   Result<> check_snapshot(const Slice& snapshot) const override {
-    if (snapshot.size() % sizeof(Id) != 0) FAIL("the chunks of a snapshot were put together wrongly");
+    if (snapshot.size() % sizeof(Id) != 0)
+      FAIL("the chunks of a snapshot were put together wrongly");
     return {};
   }
 
   Result<> reset(const raft::Position& last, const Slice& snapshot) override {
     ids_.clear();
-    for (std::size_t at = 0; at < snapshot.size(); at += sizeof(Id)) ids_.push_back(load_be<Id>(snapshot.data() + at));
-    if (ids_ != oracle_.commands_up_to(last.index)) FAIL("a snapshot is not what was applied up to its end");
+    for (std::size_t at = 0; at < snapshot.size(); at += sizeof(Id))
+      ids_.push_back(load_be<Id>(snapshot.data() + at));
+    if (ids_ != oracle_.commands_up_to(last.index))
+      FAIL("a snapshot is not what was applied up to its end");
     ++resets_;
     return {};
   }

@@ -22,7 +22,9 @@ Position at(int index) { return {Term(1), Index(index)}; }
 /// Encodes a record with one entry at `index`, whose command has `bytes` bytes.
 Slice record(int index, int durable, std::size_t bytes = 10) {
   return encode_record(self, Term(1),
-                       {at(index - 1), {{at(index), raft::Command{Slice::copy_of(std::string(bytes, 'x'))}}}, Index(durable)});
+                       {at(index - 1),
+                        {{at(index), raft::Command{Slice::copy_of(std::string(bytes, 'x'))}}},
+                        Index(durable)});
 }
 
 Slice log_of(const std::vector<Slice>& records) { return concatenate(records); }
@@ -50,7 +52,9 @@ TEST_CASE("quorum store: a last record of which sectors are missing is torn, and
   }
 }
 
-TEST_CASE("quorum store: a last record of which only the beginning was written is torn, wherever it ends") {
+TEST_CASE(
+    "quorum store: a last record of which only the beginning was written is torn, wherever it "
+    "ends") {
   const Slice first = record(1, 0);
   const Slice log = log_of({first, record(2, 1, 1000)});
   for (std::size_t end = first.size(); end < log.size() - 1; ++end) {
@@ -64,7 +68,9 @@ TEST_CASE("quorum store: a last record of which only the beginning was written i
   }
 }
 
-TEST_CASE("quorum store: a last record that is all there and cannot be read is damaged, whichever bit has rotted") {
+TEST_CASE(
+    "quorum store: a last record that is all there and cannot be read is damaged, whichever bit "
+    "has rotted") {
   const Slice first = record(1, 0);
   const Slice log = log_of({first, record(2, 1, 600)});
   for (std::size_t byte = first.size(); byte < log.size(); ++byte) {
@@ -82,7 +88,8 @@ TEST_CASE("quorum store: what is missing is damage if a record after it says tha
   const Slice lost = record(3, 2);
   for (const int durable : {2, 3}) {
     const Slice log = log_of({front, lost, record(4, durable)});
-    const Result<DecodedLog> decoded = decode_without(log, front.size(), front.size() + lost.size());
+    const Result<DecodedLog> decoded =
+        decode_without(log, front.size(), front.size() + lost.size());
     CHECK(decoded.has_error() == (durable == 3));
     if (decoded) CHECK(decoded->entries.size() == 2);
   }
@@ -95,7 +102,9 @@ TEST_CASE("quorum store: the first record of a log came with the file and is nev
   CHECK(decode_without(log, 0, log.size()).error() == Errc::corrupt);
 }
 
-TEST_CASE("quorum store: a log without any record is damaged") { CHECK(decode_log(Slice()).error() == Errc::corrupt); }
+TEST_CASE("quorum store: a log without any record is damaged") {
+  CHECK(decode_log(Slice()).error() == Errc::corrupt);
+}
 
 TEST_CASE("quorum store: a record that does not follow the one before is damage") {
   CHECK(decode_log(log_of({record(1, 0), record(3, 0)})).error() == Errc::corrupt);

@@ -48,11 +48,16 @@ struct Model {
   int installed = 0;
 };
 
-raft::Entry entry_at(Position at) { return {at, raft::Command{Slice::copy_of(raft::to_string(at))}}; }
+raft::Entry entry_at(Position at) {
+  return {at, raft::Command{Slice::copy_of(raft::to_string(at))}};
+}
 
 class Life {
  public:
-  Life(Env& env, Model& model) : env_(env), model_(model), random_(env.random.stream("life " + std::to_string(++model.lives))) {}
+  Life(Env& env, Model& model)
+      : env_(env),
+        model_(model),
+        random_(env.random.stream("life " + std::to_string(++model.lives))) {}
 
   void run() {
     Result<Store::Opened> opened = Store::open(env_, options_of_store());
@@ -71,7 +76,9 @@ class Life {
       ++model_.reported;
     });
     begin(opened->recovered);
-    while (!over_ && !store_->failed() && sleep_until(after(env_.clock.now(), random_.between(0ms, 2ms)))) act();
+    while (!over_ && !store_->failed() &&
+           sleep_until(after(env_.clock.now(), random_.between(0ms, 2ms))))
+      act();
     model_.failed += store_->failed() ? 1 : 0;
   }
 
@@ -83,7 +90,8 @@ class Life {
     for (const raft::Entry& entry : recovered.entries) {
       found.log.push_back(entry.at);
       const raft::Entry expected = entry_at(entry.at);
-      REQUIRE(as_text(std::get<raft::Command>(entry.body).data) == as_text(std::get<raft::Command>(expected.body).data));
+      REQUIRE(as_text(std::get<raft::Command>(entry.body).data) ==
+              as_text(std::get<raft::Command>(expected.body).data));
     }
     if (!model_.states.empty()) compare(found);
     model_.states = {found};
@@ -96,7 +104,8 @@ class Life {
   }
 
   void compare(const State& found) const {
-    const auto first = std::ranges::find_if(model_.states, [&](const State& state) { return state.sequence >= model_.durable; });
+    const auto first = std::ranges::find_if(
+        model_.states, [&](const State& state) { return state.sequence >= model_.durable; });
     const auto any = [&](auto&& holds) { return std::any_of(first, model_.states.end(), holds); };
     CHECK(any([&](const State& state) { return state.hard_state == found.hard_state; }));
     CHECK(any([&](const State& state) { return state.snapshot == found.snapshot; }));
@@ -106,7 +115,8 @@ class Life {
   bool same_log(const std::vector<Position>& log, const std::vector<Position>& found) const {
     if (found.size() > log.size()) return false;
     const auto tail = log.end() - static_cast<std::ptrdiff_t>(found.size());
-    return std::equal(tail, log.end(), found.begin()) && (tail == log.begin() || (tail - 1)->index <= model_.discarded);
+    return std::equal(tail, log.end(), found.begin()) &&
+           (tail == log.begin() || (tail - 1)->index <= model_.discarded);
   }
 
   /// Notes what the writes do, file by file, and begins them.
@@ -117,7 +127,8 @@ class Life {
     if (writes.hard_state) middle.hard_state = *writes.hard_state;
     if (writes.install) middle.snapshot = writes.install->last;
     if (writes.reset_log) middle.log.clear();
-    if (writes.truncate_to) std::erase_if(middle.log, [&](const Position& at) { return at.index > *writes.truncate_to; });
+    if (writes.truncate_to)
+      std::erase_if(middle.log, [&](const Position& at) { return at.index > *writes.truncate_to; });
     model_.states.push_back(middle);
     State next = middle;
     next.sequence = writes.sequence;
@@ -142,12 +153,14 @@ class Life {
     } else {
       install(writes);
     }
-    if (writes.hard_state || writes.install || writes.truncate_to || !writes.append.empty()) take(std::move(writes));
+    if (writes.hard_state || writes.install || writes.truncate_to || !writes.append.empty())
+      take(std::move(writes));
   }
 
   void append(raft::Writes& writes, std::uint64_t count) {
     Position at = writes.truncate_to ? position_at(*writes.truncate_to) : last();
-    const Term term = std::max(writes.hard_state ? writes.hard_state->term : now().hard_state.term, at.term);
+    const Term term =
+        std::max(writes.hard_state ? writes.hard_state->term : now().hard_state.term, at.term);
     for (std::uint64_t i = 0; i < count; ++i) {
       at = {term, next_after(at.index)};
       writes.append.push_back(entry_at(at));
@@ -170,7 +183,8 @@ class Life {
 
   /// At the end of what is durable.
   void take_snapshot() {
-    const auto state = std::ranges::find_if(model_.states, [&](const State& any) { return any.sequence == model_.durable; });
+    const auto state = std::ranges::find_if(
+        model_.states, [&](const State& any) { return any.sequence == model_.durable; });
     const Position end = state->log.empty() ? Position() : state->log.back();
     const bool still = std::ranges::find(now().log, end) != now().log.end();
     if (!still || end.index <= now().snapshot.index) return;
@@ -187,7 +201,8 @@ class Life {
     const Result<Slice> data = store_->read_snapshot(meta);
     if (data) CHECK(as_text(*data) == "state");
     raft::Writes writes;
-    writes.discard_to = Index(random_.between(std::max(Index(1), before(end.index)).value(), end.index.value()));
+    writes.discard_to =
+        Index(random_.between(std::max(Index(1), before(end.index)).value(), end.index.value()));
     if (random_.chance({1, 2}) && !store_->prepare_discard(*writes.discard_to)) return;
     model_.discarded = std::max(model_.discarded, *writes.discard_to);
     store_->begin(std::move(writes));
@@ -219,7 +234,8 @@ Model run(std::uint64_t seed, const sim::DiskOptions& disk) {
   options.seed = seed;
   options.disk = disk;
   sim::World world(options);
-  const sim::NodeId node = world.add_node("node", {"node"}, [&](Env& env) { Life(env, model).run(); });
+  const sim::NodeId node =
+      world.add_node("node", {"node"}, [&](Env& env) { Life(env, model).run(); });
   RandomStream ends = world.random("ends").stream("ends");
   for (int life = 0; life < 10; ++life) {
     world.run_for(ends.between(1ms, 100ms));
@@ -246,7 +262,9 @@ void run_lives(const std::vector<std::function<void(Env&)>>& lives) {
   }
 }
 
-raft::Recovered first_entries() { return raft::Recovered::bootstrap(raft::VoterSet({{self, "node:1"}})); }
+raft::Recovered first_entries() {
+  return raft::Recovered::bootstrap(raft::VoterSet({{self, "node:1"}}));
+}
 
 void write_durably(Store& store, raft::Writes writes) {
   writes.sequence = 1;
@@ -269,7 +287,8 @@ void write_some(Env& env) {
   for (int i = 2; i < 6; ++i) append(*opened.store, i);
 }
 
-const raft::SnapshotMeta snapshot_of_five{.last = {Term(0), Index(5)}, .voters = {}, .size_bytes = 5};
+const raft::SnapshotMeta snapshot_of_five{
+    .last = {Term(0), Index(5)}, .voters = {}, .size_bytes = 5};
 constexpr std::string_view snapshot_file = "quorum/snapshot-00000000000000000005-0000000000";
 
 /// Takes a snapshot of all five entries, and makes the log start after index `discarded`.
@@ -285,12 +304,15 @@ void take_snapshot(Env& env, int discarded) {
 void lose_record_of(Env& env, Index index) {
   const Slice log = read_whole(env.disk, "quorum/log", 100000, no_deadline).value();
   const DecodedLog decoded = decode_log(log).value();
-  const auto record = std::ranges::find(decoded.records, index, [](const auto& known) { return known.second; });
+  const auto record =
+      std::ranges::find(decoded.records, index, [](const auto& known) { return known.second; });
   REQUIRE(record != decoded.records.end());
-  const std::size_t end = std::next(record) == decoded.records.end() ? log.size() : std::next(record)->first;
+  const std::size_t end =
+      std::next(record) == decoded.records.end() ? log.size() : std::next(record)->first;
   const Slice zeros = Slice::copy_of(std::string(end - record->first, '\0'));
   const auto file = env.disk.open("quorum/log", OpenMode::write, no_deadline).value();
-  REQUIRE(file->write_at(record->first, std::span<const Slice>(&zeros, 1), no_deadline).has_value());
+  REQUIRE(
+      file->write_at(record->first, std::span<const Slice>(&zeros, 1), no_deadline).has_value());
 }
 
 void damage(Env& env, std::string_view name, std::uint64_t offset) {
@@ -306,7 +328,9 @@ Errc opening(Env& env) {
 
 }  // namespace
 
-TEST_CASE("quorum store: power cuts and kills leave each file as of a step that is not before the last durable one") {
+TEST_CASE(
+    "quorum store: power cuts and kills leave each file as of a step that is not before the last "
+    "durable one") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     INFO("seed " << seed);
@@ -320,7 +344,9 @@ TEST_CASE("quorum store: power cuts and kills leave each file as of a step that 
   CHECK(total.installed > 1000);
 }
 
-TEST_CASE("quorum store: after a failed write or sync nothing more is reported, and the next start finds what was") {
+TEST_CASE(
+    "quorum store: after a failed write or sync nothing more is reported, and the next start finds "
+    "what was") {
   Model total;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     INFO("seed " << seed);
@@ -333,14 +359,15 @@ TEST_CASE("quorum store: after a failed write or sync nothing more is reported, 
 }
 
 TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
-  run_lives(
-      {write_some, [](Env& env) { damage(env, "quorum/log", 100); }, [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+  run_lives({write_some, [](Env& env) { damage(env, "quorum/log", 100); },
+             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some,
              [](Env& env) {
                const auto file = env.disk.open("quorum/log", OpenMode::write, no_deadline).value();
                const std::uint64_t size = file->size().value();
                REQUIRE(file->truncate(size - 3, no_deadline).has_value());
-               CHECK(opening(env) == Errc::corrupt);  // the promises say that the last entry was durable
+               // the promises say that the last entry was durable
+               CHECK(opening(env) == Errc::corrupt);
                REQUIRE(env.disk.remove("quorum/promises", no_deadline).has_value());
              },
              [](Env& env) {
@@ -349,11 +376,14 @@ TEST_CASE("quorum store: damage to what was durable is told from a torn tail") {
              }});
 }
 
-TEST_CASE("quorum store: what later records know to be durable is missed, in this life and in the next") {
-  run_lives(
-      {write_some, [](Env& env) { lose_record_of(env, Index(3)); }, [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
-  run_lives({write_some, [](Env& env) { append(*Store::open(env, options_of_store()).value().store, 6); },
-             [](Env& env) { lose_record_of(env, Index(5)); }, [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+TEST_CASE(
+    "quorum store: what later records know to be durable is missed, in this life and in the next") {
+  run_lives({write_some, [](Env& env) { lose_record_of(env, Index(3)); },
+             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
+  run_lives({write_some,
+             [](Env& env) { append(*Store::open(env, options_of_store()).value().store, 6); },
+             [](Env& env) { lose_record_of(env, Index(5)); },
+             [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
 }
 
 TEST_CASE("quorum store: a snapshot that is gone is missed, also when the log after it is empty") {
@@ -378,10 +408,13 @@ TEST_CASE("quorum store: a snapshot that has rotted while the node runs is not h
              }});
 }
 
-TEST_CASE("quorum store: a vote or a log that is gone is damage, a directory without both was never formatted") {
+TEST_CASE(
+    "quorum store: a vote or a log that is gone is damage, a directory without both was never "
+    "formatted") {
   run_lives({[](Env& env) { CHECK(opening(env) == Errc::not_found); }});
   const auto lose_promises = [](Env& env) { damage(env, "quorum/promises", 5); };
-  run_lives({write_some, lose_promises, [](Env& env) { REQUIRE(env.disk.remove("quorum/vote", no_deadline).has_value()); },
+  run_lives({write_some, lose_promises,
+             [](Env& env) { REQUIRE(env.disk.remove("quorum/vote", no_deadline).has_value()); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
   run_lives({write_some, lose_promises, [](Env& env) { damage(env, "quorum/vote", 5); },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
@@ -389,7 +422,8 @@ TEST_CASE("quorum store: a vote or a log that is gone is damage, a directory wit
              [](Env& env) {
                raft::Writes writes;
                writes.hard_state = raft::HardState{Term(1), self};
-               write_durably(*Store::open(env, options_of_store()).value().store, std::move(writes));
+               write_durably(*Store::open(env, options_of_store()).value().store,
+                             std::move(writes));
                REQUIRE(env.disk.remove("quorum/log", no_deadline).has_value());
              },
              [](Env& env) { CHECK(opening(env) == Errc::corrupt); }});
@@ -408,10 +442,13 @@ TEST_CASE("quorum store: either copy of the vote is restored from the other") {
       CHECK(Store::open(env, options_of_store()).value().recovered.hard_state == voted);
     };
   };
-  run_lives({write_some, vote, survives("quorum/vote"), survives("quorum/promises"), survives("quorum/vote")});
+  run_lives({write_some, vote, survives("quorum/vote"), survives("quorum/promises"),
+             survives("quorum/vote")});
 }
 
-TEST_CASE("quorum store: a node with peers starts without the entries that it has lost, and knows their end until it has them") {
+TEST_CASE(
+    "quorum store: a node with peers starts without the entries that it has lost, and knows their "
+    "end until it has them") {
   const auto open = [](Env& env) {
     StoreOptions options = options_of_store();
     options.has_peers = true;
@@ -424,13 +461,15 @@ TEST_CASE("quorum store: a node with peers starts without the entries that it ha
              [&](Env& env) {
                const Store::Opened opened = open(env);
                CHECK(opened.recovered.lost_end == end);
-               for (auto index = static_cast<int>(opened.recovered.entries.size()) + 1; index <= 5; ++index)
+               for (auto index = static_cast<int>(opened.recovered.entries.size()) + 1; index <= 5;
+                    ++index)
                  append(*opened.store, index);
              },
              [&](Env& env) { CHECK(open(env).recovered.lost_end == Position()); }});
 }
 
-TEST_CASE("quorum store: at no moment of a truncation do the promises forget the entries that stay") {
+TEST_CASE(
+    "quorum store: at no moment of a truncation do the promises forget the entries that stay") {
   const auto truncate = [](Env& env) {
     const Store::Opened opened = Store::open(env, options_of_store()).value();
     raft::Writes writes;
@@ -438,7 +477,10 @@ TEST_CASE("quorum store: at no moment of a truncation do the promises forget the
     opened.store->begin(std::move(writes));
     Position promised;
     for (const Time end = after(env.clock.now(), 100ms); env.clock.now() < end;) {
-      promised = decode_promises(read_whole(env.disk, "quorum/promises", 4096, no_deadline).value().bytes()).value().log_end;
+      promised = decode_promises(
+                     read_whole(env.disk, "quorum/promises", 4096, no_deadline).value().bytes())
+                     .value()
+                     .log_end;
       REQUIRE(promised >= Position{Term(0), Index(3)});
       REQUIRE(sleep_until(after(env.clock.now(), 100us)).has_value());
     }
@@ -447,15 +489,20 @@ TEST_CASE("quorum store: at no moment of a truncation do the promises forget the
   run_lives({write_some, truncate});
 }
 
-TEST_CASE("quorum store: a whole record, vote and snapshot survive their bytes; cut or changed anywhere they do not") {
-  const LogRecord record{{Term(1), Index(4)}, {entry_at({Term(1), Index(5)}), entry_at({Term(2), Index(6)})}, Index(3)};
+TEST_CASE(
+    "quorum store: a whole record, vote and snapshot survive their bytes; cut or changed anywhere "
+    "they do not") {
+  const LogRecord record{{Term(1), Index(4)},
+                         {entry_at({Term(1), Index(5)}), entry_at({Term(2), Index(6)})},
+                         Index(3)};
   const Slice bytes = encode_record(self, Term(3), record);
   const DecodedRecord decoded = decode_record(bytes).value();
   CHECK(decoded.size_bytes == bytes.size());
   CHECK(decoded.record.previous == record.previous);
   CHECK(decoded.record.durable == record.durable);
   REQUIRE(decoded.record.entries.size() == 2);
-  for (std::size_t size = 0; size < bytes.size(); ++size) CHECK(decode_record(bytes.part(0, size)).has_error());
+  for (std::size_t size = 0; size < bytes.size(); ++size)
+    CHECK(decode_record(bytes.part(0, size)).has_error());
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     const Slice changed = Slice::copy_of(bytes.bytes());
     changed.writable()[at] ^= 0x10;
@@ -463,8 +510,10 @@ TEST_CASE("quorum store: a whole record, vote and snapshot survive their bytes; 
   }
   const raft::HardState vote{Term(7), self};
   CHECK(decode_vote(encode_vote(vote).bytes()).value() == vote);
-  const raft::SnapshotMeta meta{.last = {Term(2), Index(9)}, .voters = raft::VoterSet({{self, "node:1"}}), .size_bytes = 4};
-  const std::vector<Slice> pieces{Slice::copy_of("data"), encode_snapshot_end(self, meta, crc32c(as_bytes("data")))};
+  const raft::SnapshotMeta meta{
+      .last = {Term(2), Index(9)}, .voters = raft::VoterSet({{self, "node:1"}}), .size_bytes = 4};
+  const std::vector<Slice> pieces{Slice::copy_of("data"),
+                                  encode_snapshot_end(self, meta, crc32c(as_bytes("data")))};
   const Slice snapshot = concatenate(pieces);
   CHECK(decode_snapshot(snapshot).value() == meta);
   for (std::size_t at = 0; at < snapshot.size(); ++at) {

@@ -38,7 +38,9 @@ class Arbitrary {
     for (char& c : result) c = static_cast<char>(random_.below(256));
     return result;
   }
-  raft::Index index() { return raft::Index(flip() ? random_.between(0, 50) : random_.between(0, std::int64_t{1} << 60)); }
+  raft::Index index() {
+    return raft::Index(flip() ? random_.between(0, 50) : random_.between(0, std::int64_t{1} << 60));
+  }
   raft::Position position() {
     const raft::Term term(static_cast<std::int32_t>(random_.between(0, 50)));
     return {term, index()};
@@ -82,9 +84,14 @@ class Arbitrary {
       if (flip()) ++last.term;
       request.entries.push_back({last, {}});
       switch (random_.below(3)) {
-        case 0: request.entries.back().body = raft::NewLeader{key().node, raft::Incarnation::of(1, key().directory.low)}; break;
+        case 0:
+          request.entries.back().body =
+              raft::NewLeader{key().node, raft::Incarnation::of(1, key().directory.low)};
+          break;
         case 1: request.entries.back().body = raft::VotersChanged{voters()}; break;
-        default: request.entries.back().body = raft::Command{Slice::copy_of(bytes(flip() ? 10 : 2000))}; break;
+        default:
+          request.entries.back().body = raft::Command{Slice::copy_of(bytes(flip() ? 10 : 2000))};
+          break;
       }
     }
     return request;
@@ -102,7 +109,9 @@ class Arbitrary {
         return raft::AppendAccepted{durable + random_.between(0, 9), durable, round, flip()};
       }
       case 4: return raft::AppendRejected{index(), position(), round};
-      case 5: return raft::SnapshotChunk{snapshot(), random_.below(0xff00), Slice::copy_of(bytes(250)), round};
+      case 5:
+        return raft::SnapshotChunk{snapshot(), random_.below(0xff00), Slice::copy_of(bytes(250)),
+                                   round};
       case 6: return raft::SnapshotProgress{position(), random_.next(), round};
       case 7: return raft::TimeoutNow{};
       case 8: return raft::Observe{position()};
@@ -183,8 +192,8 @@ bool same(const std::variant<Bodies...>& a, const std::variant<Bodies...>& b) {
       [&]<class Body>(const Body& left) {
         const Body& right = std::get<Body>(b);
         if constexpr (std::is_same_v<Body, raft::AppendRequest>) {
-          return parts(left) == parts(right) &&
-                 std::equal(left.entries.begin(), left.entries.end(), right.entries.begin(), same_entry);
+          return parts(left) == parts(right) && std::equal(left.entries.begin(), left.entries.end(),
+                                                           right.entries.begin(), same_entry);
         } else {
           return parts(left) == parts(right);
         }

@@ -97,7 +97,8 @@ TEST_CASE("quorum wire: a message cut at any byte is an error, and so is one byt
     for (std::size_t kind = 0; kind < kinds; ++kind) {
       const Slice frame = frame_of(arbitrary.message(kind));
       INFO("seed " << seed << " kind " << kind);
-      for (std::size_t size = 0; size < frame.size(); ++size) REQUIRE(decode_message(frame.part(0, size)).has_error());
+      for (std::size_t size = 0; size < frame.size(); ++size)
+        REQUIRE(decode_message(frame.part(0, size)).has_error());
       const Slice pieces[] = {frame, Slice::copy_of("x")};
       REQUIRE(decode_message(concatenate(pieces)).error() == Errc::malformed);
     }
@@ -117,13 +118,16 @@ TEST_CASE("quorum wire: version 0 is written as it was on the first day") {
       "00"  // to
       "00000007"
       "00";  // term 7
-  const auto hex = [&](raft::MessageBody body) { return hex_of(frame_of({one, two, raft::Term(7), std::move(body)}, "c")); };
+  const auto hex = [&](raft::MessageBody body) {
+    return hex_of(frame_of({one, two, raft::Term(7), std::move(body)}, "c"));
+  };
   const raft::Position position{raft::Term(3), raft::Index(10)};
   const std::string position_hex =
       "00000003"
       "000000000000000a"
       "00";
-  CHECK(hex(raft::VoteRequest{raft::VoteKind::real, position}) == "27100000" + envelope + "01" + position_hex + "00");
+  CHECK(hex(raft::VoteRequest{raft::VoteKind::real, position}) ==
+        "27100000" + envelope + "01" + position_hex + "00");
   CHECK(hex(raft::VoteReply{raft::VoteKind::pre, true, std::nullopt}) == "27110000" + envelope +
                                                                              "00"
                                                                              "01"
@@ -133,9 +137,10 @@ TEST_CASE("quorum wire: version 0 is written as it was on the first day") {
   append.previous = position;
   append.commit = raft::Index(9);
   append.read_round = 5;
-  append.entries.push_back({{raft::Term(3), raft::Index(11)}, raft::Command{Slice::copy_of("set")}});
   append.entries.push_back(
-      {{raft::Term(7), raft::Index(12)}, raft::NewLeader{two.node, {two.directory.high, two.directory.low}}});
+      {{raft::Term(3), raft::Index(11)}, raft::Command{Slice::copy_of("set")}});
+  append.entries.push_back({{raft::Term(7), raft::Index(12)},
+                            raft::NewLeader{two.node, {two.directory.high, two.directory.low}}});
   CHECK(hex(append) == "27120000" + envelope + position_hex +
                            "03"  // two entries
                            "00000003"
@@ -201,13 +206,16 @@ TEST_CASE("quorum wire: entries that the core could not append are refused") {
 
 TEST_CASE("quorum wire: numbers that cannot be are refused") {
   constexpr std::int64_t greatest = std::numeric_limits<std::int64_t>::max();
-  const auto refused = [](const auto& message) { return decode_forged(message).error() == Errc::malformed; };
+  const auto refused = [](const auto& message) {
+    return decode_forged(message).error() == Errc::malformed;
+  };
   CHECK(refused(wire::Observe{.envelope = {}, .last = {0, -1}}));
   CHECK(refused(wire::Observe{.envelope = {}, .last = {-1, 0}}));
   CHECK(refused(wire::Observe{.envelope = {}, .last = {0, greatest}}));
   CHECK(refused(wire::VoteRequest{.envelope = {}, .kind = 2, .last = {}}));
   CHECK(refused(wire::LeaderHint{.envelope = {}, .leader = wire::ReplicaKey{-1, {}}}));
-  CHECK(refused(wire::AppendAccepted{.envelope = {}, .received = 4, .durable = 5, .read_round = 0}));
+  CHECK(
+      refused(wire::AppendAccepted{.envelope = {}, .received = 4, .durable = 5, .read_round = 0}));
   CHECK(refused(wire::AppendRejected{.envelope = {}, .previous = -1, .hint = {}, .read_round = 0}));
   wire::SnapshotChunk chunk;
   chunk.snapshot.size_bytes = 10;
@@ -220,12 +228,17 @@ TEST_CASE("quorum wire: numbers that cannot be are refused") {
   CHECK(refused(chunk));
 }
 
-TEST_CASE("quorum wire: terms after which none could come, and snapshots of terms after the sender's, are refused") {
+TEST_CASE(
+    "quorum wire: terms after which none could come, and snapshots of terms after the sender's, "
+    "are refused") {
   constexpr std::int32_t greatest = std::numeric_limits<std::int32_t>::max();
-  CHECK(decode_forged(wire::Observe{.envelope = {}, .last = {greatest, 0}}).error() == Errc::malformed);
+  CHECK(decode_forged(wire::Observe{.envelope = {}, .last = {greatest, 0}}).error() ==
+        Errc::malformed);
   const raft::ReplicaKey one{raft::NodeId(1), {}};
-  CHECK(decode_message(frame_of({one, one, raft::Term(greatest / 2), raft::TimeoutNow{}})).has_value());
-  CHECK(decode_message(frame_of({one, one, raft::Term(greatest), raft::TimeoutNow{}})).error() == Errc::malformed);
+  CHECK(decode_message(frame_of({one, one, raft::Term(greatest / 2), raft::TimeoutNow{}}))
+            .has_value());
+  CHECK(decode_message(frame_of({one, one, raft::Term(greatest), raft::TimeoutNow{}})).error() ==
+        Errc::malformed);
   wire::SnapshotChunk chunk;
   chunk.snapshot.last = {7, 20};
   CHECK(decode_forged(chunk).has_value());

@@ -32,8 +32,10 @@ WorldOptions sample_world(const ChaosOptions& options, RandomStream& random) {
   world.voters = static_cast<int>(random.between(3, 7));
   if (options.voters != 0) world.voters = options.voters;
   world.observers = world.voters <= 5 ? static_cast<int>(random.between(0, 2)) : 0;
-  // Half of the time an entry a message, so that a leader's own entry travels apart from those of its predecessors.
-  world.config.max_append_bytes = random.chance({1, 2}) ? 1 : static_cast<std::size_t>(random.between(40, 400));
+  // Half of the time an entry a message, so that a leader's own entry travels apart from those of
+  // its predecessors.
+  world.config.max_append_bytes =
+      random.chance({1, 2}) ? 1 : static_cast<std::size_t>(random.between(40, 400));
   world.config.max_inflight_appends = static_cast<std::size_t>(random.between(1, 6));
   return world;
 }
@@ -51,11 +53,15 @@ Weather sample_weather(RandomStream& random) {
 class Chaos {
  public:
   explicit Chaos(const ChaosOptions& options)
-      : options_(options), random_(RandomSource(options.seed).stream("chaos")), world_(sample_world(options, random_)) {
+      : options_(options),
+        random_(RandomSource(options.seed).stream("chaos")),
+        world_(sample_world(options, random_)) {
     world_.weather = sample_weather(random_);
-    for (int action = 0; action < action_count; ++action) weights_.push_back(random_.below(3) == 0 ? 0 : random_.below(10) + 1);
+    for (int action = 0; action < action_count; ++action)
+      weights_.push_back(random_.below(3) == 0 ? 0 : random_.below(10) + 1);
     weights_[static_cast<std::size_t>(Action::propose)] = 15;
-    if (!options.members_change) weight(Action::add_voter) = weight(Action::remove_voter) = weight(Action::wipe) = 0;
+    if (!options.members_change)
+      weight(Action::add_voter) = weight(Action::remove_voter) = weight(Action::wipe) = 0;
     if (!options.wipes) weight(Action::wipe) = 0;
     if (options.outcomes_only) world_.oracle().outcomes_only();
     pause_ = random_.between(2ms, 30ms);
@@ -97,7 +103,8 @@ class Chaos {
     return leaders.empty() ? any() : random_.pick(std::span<const int>(leaders));
   }
 
-  /// Waits for a leader, cuts some of its links, gives it something to do, and then crashes or isolates it.
+  /// Waits for a leader, cuts some of its links, gives it something to do, and then crashes or
+  /// isolates it.
   void hit_next_leader() {
     if (options_.members_change && random_.chance({1, 6})) fault_free();
     const Time limit = world_.now() + 500ms;
@@ -134,7 +141,8 @@ class Chaos {
 
   bool has_candidate() {
     for (int i = 0; i < world_.size(); ++i) {
-      const auto* candidate = world_.up(i) ? std::get_if<Candidate>(&world_.core(i).role()) : nullptr;
+      const auto* candidate =
+          world_.up(i) ? std::get_if<Candidate>(&world_.core(i).role()) : nullptr;
       if (candidate != nullptr && candidate->kind == VoteKind::real) return true;
     }
     return false;
@@ -159,7 +167,8 @@ class Chaos {
     const std::uint64_t total = std::accumulate(weights_.begin(), weights_.end(), std::uint64_t{0});
     std::uint64_t sampled = random_.below(total);
     int action = 0;
-    while (sampled >= weights_[static_cast<std::size_t>(action)]) sampled -= weights_[static_cast<std::size_t>(action++)];
+    while (sampled >= weights_[static_cast<std::size_t>(action)])
+      sampled -= weights_[static_cast<std::size_t>(action++)];
     take(static_cast<Action>(action));
     if (random_.chance({1, 20})) suspect(any());
   }
@@ -194,7 +203,8 @@ class Chaos {
   void propose(int node) {
     if (!world_.up(node)) return;
     const std::uint64_t count = random_.below(4) + 1;
-    for (std::uint64_t i = 0; i < count && world_.up(node); ++i) world_.propose(node, fmt::format("command {}", ++commands_));
+    for (std::uint64_t i = 0; i < count && world_.up(node); ++i)
+      world_.propose(node, fmt::format("command {}", ++commands_));
   }
 
   void crash(int node) {
@@ -230,11 +240,14 @@ class Chaos {
     if (voter == nullptr || world_.core(leader).voters().size() <= 2) return;
     key = voter->key;
     // Who removes the living until only the dead are left cannot complain.
-    if (key == world_.node(node).key && !live_majority(world_.core(leader).voters().without(key))) return;
+    if (key == world_.node(node).key && !live_majority(world_.core(leader).voters().without(key)))
+      return;
     changed(world_.ask(leader, RemoveVoter{key}));
   }
 
-  void changed(const ProposalOutcome& outcome) { result_.voter_changes += outcome.rejection == Rejection::none ? 1 : 0; }
+  void changed(const ProposalOutcome& outcome) {
+    result_.voter_changes += outcome.rejection == Rejection::none ? 1 : 0;
+  }
 
   bool live_majority(const VoterSet& set) {
     std::size_t alive = 0;
@@ -244,8 +257,10 @@ class Chaos {
 
   void transfer(int leader, int node) {
     if (!world_.up(leader)) return;
-    const auto target = random_.chance({1, 2}) ? std::optional(world_.node(node).key) : std::nullopt;
-    result_.transfers += world_.ask(leader, TransferLeadership{target}).rejection == Rejection::none ? 1 : 0;
+    const auto target =
+        random_.chance({1, 2}) ? std::optional(world_.node(node).key) : std::nullopt;
+    result_.transfers +=
+        world_.ask(leader, TransferLeadership{target}).rejection == Rejection::none ? 1 : 0;
   }
 
   void snapshot(int node) {
@@ -254,7 +269,8 @@ class Chaos {
     world_.take_snapshot(node, random_.between(0, 4));
   }
 
-  /// Only while every voter set that a node believes in, or might come to believe in, keeps a majority of living directories.
+  /// Only while every voter set that a node believes in, or might come to believe in, keeps a
+  /// majority of living directories.
   void wipe(int node) {
     std::vector<int> others;
     for (int i = 0; i < world_.size(); ++i) {
@@ -298,8 +314,8 @@ class Chaos {
     while (world_.now() < limit && !world_.violation()) {
       world_.run_for(20ms);
       if (world_.violation()) return;
-      const bool all =
-          std::ranges::all_of(healthy, [&](int i) { return world_.up(i) && world_.core(i).commit_index() >= target; });
+      const bool all = std::ranges::all_of(
+          healthy, [&](int i) { return world_.up(i) && world_.core(i).commit_index() >= target; });
       if (all) return;
       for (const int i : healthy) {
         if (world_.up(i) && world_.core(i).leads()) propose(i);
@@ -308,8 +324,8 @@ class Chaos {
     std::string nodes;
     for (const int i : healthy) nodes += fmt::format(" {}", i);
     if (!world_.violation()) {
-      world_.oracle().report(Rule::progress,
-                             fmt::format("{} was not committed everywhere on{}; {}", target.value(), nodes, world_.describe()));
+      world_.oracle().report(Rule::progress, fmt::format("{} was not committed everywhere on{}; {}",
+                                                         target.value(), nodes, world_.describe()));
     }
   }
 

@@ -50,12 +50,15 @@ Rejection let_vote(World& world, int leader, int node) {
 
 }  // namespace
 
-TEST_CASE("raft 5.2: three voters, the leader is cut off, a second is elected and the first resigns") {
+TEST_CASE(
+    "raft 5.2: three voters, the leader is cut off, a second is elected and the first resigns") {
   World world({.seed = 1});
   const int first = commit_some(world, 3);
   world.isolate(first);
   world.run_for(150ms + 40ms);
-  CHECK_FALSE(world.core(first).leads());  // The wait covers 1.5 election timeouts (KAFKA-15489), plus one heartbeat that still got a response.
+  // The wait covers 1.5 election timeouts (KAFKA-15489), plus one heartbeat that still got a
+  // response.
+  CHECK_FALSE(world.core(first).leads());
   const int second = world.run_until_leader();
   REQUIRE(second >= 0);
   CHECK(second != first);
@@ -104,7 +107,9 @@ TEST_CASE("raft 5.1: all voters lose power at once, and nothing that was committ
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("thesis 3.10: leadership is handed over without an election timeout, and no proposal is taken meanwhile") {
+TEST_CASE(
+    "thesis 3.10: leadership is handed over without an election timeout, and no proposal is taken "
+    "meanwhile") {
   World world({.seed = 5});
   const int first = commit_some(world, 2);
   const int target = other_than(first);
@@ -123,10 +128,13 @@ TEST_CASE("thesis 3.10: a leader whose successor does not respond goes on") {
   CHECK(refused(world.ask(leader, TransferLeadership{world.node(target).key}), Rejection::none));
   world.run_for(250ms);
   CHECK(refused(world.propose(leader, "goes on"), Rejection::none));
-  CHECK(refused(world.ask(leader, TransferLeadership{ReplicaKey{NodeId(9), {}}}), Rejection::not_a_voter));
+  CHECK(refused(world.ask(leader, TransferLeadership{ReplicaKey{NodeId(9), {}}}),
+                Rejection::not_a_voter));
 }
 
-TEST_CASE("thesis 3.10: a leader that is given no successor picks one that runs, and none that is leaving") {
+TEST_CASE(
+    "thesis 3.10: a leader that is given no successor picks one that runs, and none that is "
+    "leaving") {
   for (const bool first_is_gone : {false, true}) {
     World world({.seed = 14});
     const int leader = commit_some(world, 2);
@@ -143,11 +151,13 @@ TEST_CASE("thesis 3.10: a leader that is given no successor picks one that runs,
     REQUIRE_SOUND(world);
     world.restart(gone);
     world.run_for(50ms);
-    CHECK(refused(world.ask(there, TransferLeadership{std::nullopt, {world.node(leader).key.node}}), Rejection::none));
+    CHECK(refused(world.ask(there, TransferLeadership{std::nullopt, {world.node(leader).key.node}}),
+                  Rejection::none));
     world.run_for(50ms);
     CHECK(world.core(gone).leads());
     const std::set<NodeId> others{world.node(leader).key.node, world.node(there).key.node};
-    CHECK(refused(world.ask(gone, TransferLeadership{std::nullopt, others}), Rejection::not_a_voter));
+    CHECK(
+        refused(world.ask(gone, TransferLeadership{std::nullopt, others}), Rejection::not_a_voter));
     REQUIRE_SOUND(world);
   }
 }
@@ -171,7 +181,8 @@ TEST_CASE("KIP-853: an observer follows, becomes a voter once it has caught up, 
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("thesis 4.2.1: a node that is not heard of does not become a voter; the last voter stays") {
+TEST_CASE(
+    "thesis 4.2.1: a node that is not heard of does not become a voter; the last voter stays") {
   World world({.seed = 8, .voters = 1, .observers = 1});
   world.crash(1);
   const int leader = commit_some(world, 1);
@@ -180,7 +191,9 @@ TEST_CASE("thesis 4.2.1: a node that is not heard of does not become a voter; th
   CHECK(refused(world.ask(leader, RemoveVoter{world.node(1).key}), Rejection::not_a_voter));
 }
 
-TEST_CASE("thesis 4.2.2: a leader that removes itself leads until the change is committed, then another does") {
+TEST_CASE(
+    "thesis 4.2.2: a leader that removes itself leads until the change is committed, then another "
+    "does") {
   World world({.seed = 9});
   const int first = commit_some(world, 1);
   CHECK(refused(world.ask(first, RemoveVoter{world.node(first).key}), Rejection::none));
@@ -195,7 +208,8 @@ TEST_CASE("thesis 4.2.2: a leader that removes itself leads until the change is 
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("thesis 4.2.2: a voter that alone has the entry that removes it still stands for election") {
+TEST_CASE(
+    "thesis 4.2.2: a voter that alone has the entry that removes it still stands for election") {
   World world({.seed = 10, .voters = 2});
   const int first = commit_some(world, 1);
   const int second = other_than(first);
@@ -262,7 +276,8 @@ TEST_CASE("raft 7: a snapshot that is overtaken while it travels is followed by 
 }
 
 TEST_CASE(
-    "KIP-853: a voter that comes back with an empty disk is an observer, and its node can vote again under its new directory") {
+    "KIP-853: a voter that comes back with an empty disk is an observer, and its node can vote "
+    "again under its new directory") {
   World world({.seed = 14});
   const int leader = commit_some(world, 3);
   const int wiped = other_than(leader);
@@ -282,7 +297,8 @@ TEST_CASE(
   REQUIRE_SOUND(world);
 }
 
-TEST_CASE("KIP-853: a voter that was down during the replacement of all voters finds the new ones") {
+TEST_CASE(
+    "KIP-853: a voter that was down during the replacement of all voters finds the new ones") {
   World world({.seed = 17, .voters = 3, .observers = 2});
   const int asleep = other_than(commit_some(world, 1));
   world.run_for(200ms);
@@ -291,7 +307,8 @@ TEST_CASE("KIP-853: a voter that was down during the replacement of all voters f
     const int leader = world.run_until_leader();
     REQUIRE(leader >= 0);
     const bool joins = node > 2;
-    REQUIRE((joins ? let_vote(world, leader, node) : world.ask(leader, RemoveVoter{world.node(node).key}).rejection) ==
+    REQUIRE((joins ? let_vote(world, leader, node)
+                   : world.ask(leader, RemoveVoter{world.node(node).key}).rejection) ==
             Rejection::none);
     world.run_for(200ms);
   }
@@ -312,17 +329,22 @@ TEST_CASE("observers: one that loses its leader finds the next") {
     world.crash(first);
     const int second = world.run_until_leader();
     REQUIRE(second >= 0);
-    // It asks the lost one, the other follower and the new leader, a heartbeat apart, or is told by the follower.
+    // It asks the lost one, the other follower and the new leader, a heartbeat apart, or is told by
+    // the follower.
     world.run_for(3 * 20ms + 10ms);
-    for (const int observer : {3, 4}) CHECK(world.core(observer).leader() == world.node(second).key);
+    for (const int observer : {3, 4})
+      CHECK(world.core(observer).leader() == world.node(second).key);
     commit_some(world, 2);
     world.run_for(20ms);
-    for (const int observer : {3, 4}) CHECK(world.core(observer).commit_index() == world.oracle().committed_end());
+    for (const int observer : {3, 4})
+      CHECK(world.core(observer).commit_index() == world.oracle().committed_end());
     REQUIRE_SOUND(world);
   }
 }
 
-TEST_CASE("raft 5.2: voters whose disks take longer than two election timeouts for a vote elect a leader all the same") {
+TEST_CASE(
+    "raft 5.2: voters whose disks take longer than two election timeouts for a vote elect a leader "
+    "all the same") {
   for (const int voters : {1, 3, 5}) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       CAPTURE(voters, seed);

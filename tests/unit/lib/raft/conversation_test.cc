@@ -21,7 +21,8 @@ TEST_CASE("raft 5.2: a vote response is sent when the vote is durable, and not b
 }
 
 TEST_CASE(
-    "KIP-853: another directory of the same node is another candidate, and what is meant for another directory is not heard") {
+    "KIP-853: another directory of the same node is another candidate, and what is meant for "
+    "another directory is not heard") {
   Talk talk(1, {1});
   talk.hear(2, 2, vote(at(1, 2)));
   talk.synced();
@@ -53,7 +54,9 @@ TEST_CASE("raft 5.4.1: only a candidate whose log is as up-to-date gets the vote
   }
 }
 
-TEST_CASE("KIP-996: a pre-vote changes nothing, and a node that hears a leader refuses it and names the leader") {
+TEST_CASE(
+    "KIP-996: a pre-vote changes nothing, and a node that hears a leader refuses it and names the "
+    "leader") {
   Talk talk(3, {1});
   talk.hear(2, 3, vote(at(1, 2), VoteKind::pre));
   CHECK(talk.said<VoteReply>().granted);
@@ -67,7 +70,8 @@ TEST_CASE("KIP-996: a pre-vote changes nothing, and a node that hears a leader r
 }
 
 TEST_CASE(
-    "thesis 4.2.3: a node that has heard no leader for the shortest election timeout would vote, though it waits longer itself") {
+    "thesis 4.2.3: a node that has heard no leader for the shortest election timeout would vote, "
+    "though it waits longer itself") {
   Talk talk(3, {1});
   talk.hear(3, 3, append(at(1, 2), {}));
   talk.ignore();
@@ -80,7 +84,8 @@ TEST_CASE(
   CHECK(talk.said<VoteReply>().granted);
 }
 
-TEST_CASE("KIP-595: an observer whose leader is silent asks one node after the other, that leader last") {
+TEST_CASE(
+    "KIP-595: an observer whose leader is silent asks one node after the other, that leader last") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {Entry{at(3, 2), VotersChanged{voters({2, 3, 4})}}}, 2));
   talk.synced();
@@ -106,7 +111,9 @@ TEST_CASE("KIP-595: an observer whose leader is silent asks one node after the o
   CHECK(talk.core().leader() == key(4));
 }
 
-TEST_CASE("raft 5.2: a node that is no voter any more votes when it is asked, though it looks for a leader meanwhile") {
+TEST_CASE(
+    "raft 5.2: a node that is no voter any more votes when it is asked, though it looks for a "
+    "leader meanwhile") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {Entry{at(3, 2), VotersChanged{voters({2, 3})}}}, 2));
   talk.synced();
@@ -118,7 +125,9 @@ TEST_CASE("raft 5.2: a node that is no voter any more votes when it is asked, th
   CHECK(talk.said<VoteReply>().granted);
 }
 
-TEST_CASE("observers: a leader that resigns says so to its observers, and they look for another at once") {
+TEST_CASE(
+    "observers: a leader that resigns says so to its observers, and they look for another at "
+    "once") {
   Talk leader(3, {});
   leader.lead();
   leader.hear(9, leader.core().term().value(), Observe{.last = at(0, 1)});
@@ -137,7 +146,9 @@ TEST_CASE("observers: a leader that resigns says so to its observers, and they l
   CHECK(observer.said<Observe>().last == at(3, 2));
 }
 
-TEST_CASE("voters: if the leader itself says that it does not lead, they stand without waiting for the timeout") {
+TEST_CASE(
+    "voters: if the leader itself says that it does not lead, they stand without waiting for the "
+    "timeout") {
   Talk talk(3, {});
   talk.hear(3, 3, append(at(0, 1), {}, 1));
   talk.ignore();
@@ -147,10 +158,13 @@ TEST_CASE("voters: if the leader itself says that it does not lead, they stand w
   CHECK(talk.said<VoteRequest>().kind == VoteKind::pre);
 }
 
-TEST_CASE("voters: one that could not do a leader's work votes, and looks for a leader instead of standing for election") {
+TEST_CASE(
+    "voters: one that could not do a leader's work votes, and looks for a leader instead of "
+    "standing for election") {
   Config config;
   config.votes_only = true;
-  Core core(config, key(1), {.hard_state = {Term(1), std::nullopt}, .snapshot = {}, .entries = entries({})},
+  Core core(config, key(1),
+            {.hard_state = {Term(1), std::nullopt}, .snapshot = {}, .entries = entries({})},
             RandomSource(1).stream("core"), Time{});
   (void)core.start();
   const Effects silence = core.step(Time{} + 5s, Tick());
@@ -162,7 +176,9 @@ TEST_CASE("voters: one that could not do a leader's work votes, and looks for a 
   CHECK(std::get<VoteReply>(synced.send.front().body).granted);
 }
 
-TEST_CASE("thesis 3.10: a voter that would never lead says so to its leader, which hands leadership to another") {
+TEST_CASE(
+    "thesis 3.10: a voter that would never lead says so to its leader, which hands leadership to "
+    "another") {
   Config config;
   config.votes_only = true;
   Talk voter(2, {}, config);
@@ -175,7 +191,8 @@ TEST_CASE("thesis 3.10: a voter that would never lead says so to its leader, whi
   const Index end = leader.core().log().last().index;
   leader.synced();
   leader.hear(3, term, AppendAccepted{.received = end, .durable = end, .read_round = 0});
-  leader.hear(2, term, AppendAccepted{.received = end, .durable = end, .read_round = 0, .votes_only = true});
+  leader.hear(2, term,
+              AppendAccepted{.received = end, .durable = end, .read_round = 0, .votes_only = true});
   leader.ignore();
   leader.step(TransferLeadership{});
   REQUIRE(leader.last().send.size() == 1);
@@ -193,11 +210,15 @@ TEST_CASE("KIP-853: a node that says that it would never lead is not made a vote
   talk.hear(9, term, Observe{.last = at(0, 1)});
   for (const bool votes_only : {true, false}) {
     for (const std::uint64_t read_round : {std::uint64_t{0}, std::uint64_t{1}}) {
-      talk.hear(9, term, AppendAccepted{.received = end, .durable = end, .read_round = read_round, .votes_only = votes_only});
+      talk.hear(
+          9, term,
+          AppendAccepted{
+              .received = end, .durable = end, .read_round = read_round, .votes_only = votes_only});
       talk.step(AddVoter{{key(9), ""}});
     }
     REQUIRE(talk.last().proposal.has_value());
-    CHECK(talk.last().proposal->rejection == (votes_only ? Rejection::votes_only : Rejection::none));
+    CHECK(talk.last().proposal->rejection ==
+          (votes_only ? Rejection::votes_only : Rejection::none));
   }
 }
 
@@ -209,7 +230,8 @@ TEST_CASE("KRaft: no vote in a term whose leader is known") {
   CHECK_FALSE(talk.said<VoteReply>().granted);
 }
 
-TEST_CASE("raft 5.3: a follower acknowledges what a sync has covered that was issued after the write") {
+TEST_CASE(
+    "raft 5.3: a follower acknowledges what a sync has covered that was issued after the write") {
   Talk talk(1, {});
   talk.hear(2, 1, append(at(0, 1), {entry(1, 2)}));
   const std::uint64_t first = talk.written();
@@ -243,7 +265,9 @@ TEST_CASE("raft 5.3, Redpanda 17731: late and repeated appends cut nothing off t
   CHECK(mistaken.core().log().last() == at(1, 2));
 }
 
-TEST_CASE("raft 5.3, figure 7: what contradicts the leader is cut off, and a hint skips a term at a time") {
+TEST_CASE(
+    "raft 5.3, figure 7: what contradicts the leader is cut off, and a hint skips a term at a "
+    "time") {
   Talk talk(3, {1, 1, 2, 2, 3, 3});
   talk.hear(2, 6, append(at(5, 7), {}));
   const auto rejected = talk.said<AppendRejected>();
@@ -263,7 +287,9 @@ TEST_CASE("raft 5.3: a truncation below the commit index stops the node") {
   CHECK(talk.last().fatal.has_value());
 }
 
-TEST_CASE("raft 5.3: a follower commits no further than it matches, whatever the leader's commit index is") {
+TEST_CASE(
+    "raft 5.3: a follower commits no further than it matches, whatever the leader's commit index "
+    "is") {
   Talk talk(2, {1, 1});
   talk.hear(2, 2, append(at(1, 2), {}, 3));
   CHECK(talk.core().commit_index() == Index(2));
@@ -291,7 +317,8 @@ TEST_CASE("thesis 10.2.1: a leader counts itself when its own disk has the entry
   talk.step(Propose{{Slice::copy_of("a")}});
   const Index index = talk.last().proposal->last.index;
   talk.ignore();
-  talk.hear(2, talk.core().term().value(), AppendAccepted{.received = index, .durable = index, .read_round = 0});
+  talk.hear(2, talk.core().term().value(),
+            AppendAccepted{.received = index, .durable = index, .read_round = 0});
   CHECK(talk.core().commit_index() == before(index));
   talk.synced();
   CHECK(talk.core().commit_index() == index);
@@ -309,7 +336,9 @@ TEST_CASE("raft 5.2: a candidate asks for votes when its own is durable") {
   CHECK(talk.said<VoteRequest>().kind == VoteKind::real);
 }
 
-TEST_CASE("raft 5.2: a candidate whose disk is slower than an election stands once, and asks when its vote is durable") {
+TEST_CASE(
+    "raft 5.2: a candidate whose disk is slower than an election stands once, and asks when its "
+    "vote is durable") {
   Talk talk(1, {});
   talk.pass(2s);
   talk.hear(2, 1, VoteReply{.kind = VoteKind::pre, .granted = true, .leader = {}});
@@ -339,7 +368,9 @@ TEST_CASE("raft 5.2: only the votes of voters count") {
   CHECK(talk.core().leads());
 }
 
-TEST_CASE("KIP-853: a voter that gets no responses also asks the configured nodes, one after the other, to be served") {
+TEST_CASE(
+    "KIP-853: a voter that gets no responses also asks the configured nodes, one after the other, "
+    "to be served") {
   Config config;
   config.bootstrap = {NodeId(1), NodeId(8), NodeId(9)};
   Talk talk(3, {}, config);
@@ -357,7 +388,9 @@ TEST_CASE("KIP-853: a voter that gets no responses also asks the configured node
   CHECK_FALSE(talk.core().may_lead());
 }
 
-TEST_CASE("KIP-853: a voter that was replaced while it slept learns from the first response of a later term who leads") {
+TEST_CASE(
+    "KIP-853: a voter that was replaced while it slept learns from the first response of a later "
+    "term who leads") {
   Talk talk(1, {});
   talk.pass(2s);
   talk.ignore();
@@ -377,7 +410,9 @@ TEST_CASE("raft 5.1: old requests learn of the new term, old responses are ignor
   CHECK(talk.core().term() == Term(4));
 }
 
-TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for a majority to respond after it came") {
+TEST_CASE(
+    "thesis 6.4: a read waits for an entry of the leader's term, then for a majority to respond "
+    "after it came") {
   Talk talk(1, {});
   talk.lead();
   const int term = talk.core().term().value();
@@ -398,11 +433,15 @@ TEST_CASE("thesis 6.4: a read waits for an entry of the leader's term, then for 
   CHECK_FALSE(talk.last().reads[0].index.has_value());
 }
 
-TEST_CASE("recovery: a log that contradicts an installed snapshot is emptied, one that goes on past it is kept") {
+TEST_CASE(
+    "recovery: a log that contradicts an installed snapshot is emptied, one that goes on past it "
+    "is kept") {
   const SnapshotMeta snapshot{.last = at(2, 3), .voters = voters({1, 2, 3}), .size_bytes = 8};
   const auto core_of = [&](std::initializer_list<int> terms) {
-    return Core({}, key(1), {.hard_state = {Term(5), std::nullopt}, .snapshot = snapshot, .entries = entries(terms)},
-                RandomStream(1), Time());
+    return Core(
+        {}, key(1),
+        {.hard_state = {Term(5), std::nullopt}, .snapshot = snapshot, .entries = entries(terms)},
+        RandomStream(1), Time());
   };
   Core contradicted = core_of({1, 1, 1});
   CHECK(contradicted.start().writes.reset_log == at(2, 3));
@@ -412,26 +451,36 @@ TEST_CASE("recovery: a log that contradicts an installed snapshot is emptied, on
   Core agreeing = core_of({1, 2, 3});
   const Effects effects = agreeing.start();
   CHECK_FALSE(effects.writes.reset_log.has_value());
-  CHECK(effects.writes.discard_to == Index(3));  // or the disk would keep it until the next snapshot but one
+  // or the disk would keep it until the next snapshot but one
+  CHECK(effects.writes.discard_to == Index(3));
   CHECK(effects.reset == snapshot);
   CHECK(agreeing.log().last() == at(3, 4));
   CHECK(agreeing.commit_index() == Index(3));
 }
 
-TEST_CASE("recovery: a term that the log has and the hard state has not is adopted, without a vote") {
-  Core core({}, key(1), {.hard_state = {Term(1), key(2)}, .snapshot = {}, .entries = entries({1, 4})}, RandomStream(1), Time());
+TEST_CASE(
+    "recovery: a term that the log has and the hard state has not is adopted, without a vote") {
+  Core core({}, key(1),
+            {.hard_state = {Term(1), key(2)}, .snapshot = {}, .entries = entries({1, 4})},
+            RandomStream(1), Time());
   CHECK(core.start().writes.hard_state == HardState{Term(4), std::nullopt});
 }
 
 TEST_CASE("raft 7: an installed snapshot is acknowledged when it is durable") {
   const SnapshotMeta snapshot{.last = at(1, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
   CHECK(talk.said<SnapshotProgress>().received_bytes == 2);
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
   CHECK(talk.said<SnapshotProgress>().received_bytes == 2);  // again, by a repeated message
   CHECK_FALSE(talk.last().writes.chunk.has_value());
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 2, .data = Slice::copy_of("cd"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 2, .data = Slice::copy_of("cd"), .read_round = 0});
   CHECK(talk.last().writes.install == snapshot);
   CHECK(talk.last().writes.reset_log == at(1, 9));
   CHECK(talk.last().reset == snapshot);
@@ -442,31 +491,48 @@ TEST_CASE("raft 7: an installed snapshot is acknowledged when it is durable") {
   CHECK(talk.said<AppendAccepted>().durable == Index(9));
 }
 
-TEST_CASE("raft 7: a snapshot goes on where it was when its chunks come more slowly than a leader is waited for") {
+TEST_CASE(
+    "raft 7: a snapshot goes on where it was when its chunks come more slowly than a leader is "
+    "waited for") {
   const SnapshotMeta snapshot{.last = at(1, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
   talk.pass(2s);
   REQUIRE_FALSE(talk.core().leader().has_value());
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 2, .data = Slice::copy_of("cd"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 2, .data = Slice::copy_of("cd"), .read_round = 0});
   CHECK(talk.last().writes.install == snapshot);
 }
 
-TEST_CASE("raft 7: another leader's snapshot is received from the start, though it ends at the same entry") {
+TEST_CASE(
+    "raft 7: another leader's snapshot is received from the start, though it ends at the same "
+    "entry") {
   const SnapshotMeta snapshot{.last = at(1, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
-  talk.hear(2, 1, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
+  talk.hear(2, 1,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ab"), .read_round = 0});
   talk.ignore();
-  talk.hear(3, 2, SnapshotChunk{.snapshot = snapshot, .offset = 2, .data = Slice::copy_of("dc"), .read_round = 0});
+  talk.hear(3, 2,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 2, .data = Slice::copy_of("dc"), .read_round = 0});
   CHECK(talk.said<SnapshotProgress>().received_bytes == 0);
-  talk.hear(3, 2, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ba"), .read_round = 0});
+  talk.hear(3, 2,
+            SnapshotChunk{
+                .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("ba"), .read_round = 0});
   CHECK(talk.said<SnapshotProgress>().received_bytes == 2);
 }
 
 TEST_CASE("raft 7: entries that are older than the snapshot they would follow are not taken") {
   const SnapshotMeta snapshot{.last = at(3, 9), .voters = voters({1, 2, 3}), .size_bytes = 4};
   Talk talk(1, {1});
-  talk.hear(2, 3, SnapshotChunk{.snapshot = snapshot, .offset = 0, .data = Slice::copy_of("abcd"), .read_round = 0});
+  talk.hear(
+      2, 3,
+      SnapshotChunk{
+          .snapshot = snapshot, .offset = 0, .data = Slice::copy_of("abcd"), .read_round = 0});
   talk.synced();
   talk.ignore();
   std::vector<Entry> old;
@@ -476,9 +542,13 @@ TEST_CASE("raft 7: entries that are older than the snapshot they would follow ar
   CHECK(talk.silent());
 }
 
-TEST_CASE("raft 7: a snapshot names the voters that were in force at its end, not those of later entries") {
+TEST_CASE(
+    "raft 7: a snapshot names the voters that were in force at its end, not those of later "
+    "entries") {
   Talk talk(1, {1});
-  talk.hear(2, 1, append(at(1, 2), {entry(1, 3), Entry{at(1, 4), VotersChanged{voters({1, 2, 3, 4})}}}, 3));
+  talk.hear(
+      2, 1,
+      append(at(1, 2), {entry(1, 3), Entry{at(1, 4), VotersChanged{voters({1, 2, 3, 4})}}}, 3));
   talk.synced();
   CHECK(talk.core().voters() == voters({1, 2, 3, 4}));
   CHECK(talk.core().describe_snapshot(Index(3), 0).voters == voters({1, 2, 3}));
@@ -507,7 +577,9 @@ TEST_CASE("thesis 9.6: a pre-vote does not count in the election") {
   CHECK_FALSE(talk.core().leads());
 }
 
-TEST_CASE("raft 7: a snapshot leaves the entries that follow it, and brings its voters where it replaces the log") {
+TEST_CASE(
+    "raft 7: a snapshot leaves the entries that follow it, and brings its voters where it replaces "
+    "the log") {
   Talk talk(1, {1, 1, 1});
   const auto install = [&](Position last, const VoterSet& named) {
     talk.hear(2, 1,
@@ -523,7 +595,9 @@ TEST_CASE("raft 7: a snapshot leaves the entries that follow it, and brings its 
   CHECK(talk.core().voters().contains(key(4)));
 }
 
-TEST_CASE("raft: a voter whose disk has lost entries votes as if it had them, and stands only when it has them again") {
+TEST_CASE(
+    "raft: a voter whose disk has lost entries votes as if it had them, and stands only when it "
+    "has them again") {
   Talk talk(2, {1}, {}, at(2, 3));
   talk.hear(2, 2, vote(at(1, 9), VoteKind::pre));
   CHECK_FALSE(talk.said<VoteReply>().granted);

@@ -19,15 +19,18 @@ namespace faultline::raft::testing {
 class Disk {
  public:
   Recovered durable;
-  std::map<Index, std::string> snapshots;  // durable; older ones may still be on their way to a follower
+  /// durable; older ones may still be on their way to a follower
+  std::map<Index, std::string> snapshots;
 
   void begin(const Writes& writes) {
     if (writes.chunk) {
       if (writes.chunk->offset == 0) incoming_.clear();
       incoming_.append(as_text(writes.chunk->data));
     }
-    if (writes.commit) durable.commit = *writes.commit;  // even before its entry, which is harder than what the store does
-    if (writes.sequence != 0) pending_.push_back({writes, writes.install ? incoming_ : std::string()});
+    // even before its entry, which is harder than what the store does
+    if (writes.commit) durable.commit = *writes.commit;
+    if (writes.sequence != 0)
+      pending_.push_back({writes, writes.install ? incoming_ : std::string()});
     if (writes.discard_to && writes.sequence == 0) discard(*writes.discard_to);
   }
 
@@ -78,8 +81,11 @@ class Disk {
   bool holds(const Position& position) const {
     if (durable.snapshot.last.index >= position.index) return true;
     const auto& entries = durable.entries;
-    if (entries.empty() || position.index < entries.front().at.index || position.index > entries.back().at.index) return false;
-    return entries[static_cast<std::size_t>(position.index - entries.front().at.index)].at == position;
+    if (entries.empty() || position.index < entries.front().at.index ||
+        position.index > entries.back().at.index)
+      return false;
+    return entries[static_cast<std::size_t>(position.index - entries.front().at.index)].at ==
+           position;
   }
 
  private:
@@ -99,7 +105,8 @@ class Disk {
     if (writes.truncate_to) {
       while (!log.empty() && log.back().at.index > *writes.truncate_to) log.pop_back();
     }
-    log.insert(log.end(), writes.append.begin(), writes.append.begin() + static_cast<std::ptrdiff_t>(appended));
+    log.insert(log.end(), writes.append.begin(),
+               writes.append.begin() + static_cast<std::ptrdiff_t>(appended));
   }
 
   void discard(Index index) {

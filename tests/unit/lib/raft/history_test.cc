@@ -13,7 +13,9 @@ using namespace faultline::raft;
 
 namespace {
 
-ReplicaKey replica(int node) { return {NodeId(node), {.high = 0, .low = 100 + static_cast<std::uint64_t>(node)}}; }
+ReplicaKey replica(int node) {
+  return {NodeId(node), {.high = 0, .low = 100 + static_cast<std::uint64_t>(node)}};
+}
 
 VoterSet voters_up_to(int count) {
   std::vector<Voter> voters;
@@ -30,12 +32,14 @@ struct GrowingLog {
   /// A new leader appends its first entry and `commands` more.
   GrowingLog& lead(int term, std::uint64_t process, int commands = 0) {
     disk.hard_state.term = Term(term);
-    disk.entries.push_back({{Term(term), next_after(last().index)}, NewLeader{NodeId(1), Incarnation::of(0, process)}});
+    disk.entries.push_back({{Term(term), next_after(last().index)},
+                            NewLeader{NodeId(1), Incarnation::of(0, process)}});
     return append(commands);
   }
 
   GrowingLog& append(int commands) {
-    for (int i = 0; i < commands; ++i) disk.entries.push_back({{last().term, next_after(last().index)}, Command()});
+    for (int i = 0; i < commands; ++i)
+      disk.entries.push_back({{last().term, next_after(last().index)}, Command()});
     return *this;
   }
 
@@ -65,7 +69,8 @@ std::optional<Divergence> compared(const History& one, const History& other) {
 void grow(GrowingLog& log, RandomStream& random, bool needs_election) {
   if (!needs_election) log.append(static_cast<int>(random.between(1, 5)));
   for (std::int64_t terms = random.between(needs_election ? 1 : 0, 4); terms > 0; --terms)
-    log.lead(log.last().term.value() + static_cast<int>(random.between(1, 2)), random.next(), static_cast<int>(random.below(6)));
+    log.lead(log.last().term.value() + static_cast<int>(random.between(1, 2)), random.next(),
+             static_cast<int>(random.below(6)));
   log.commit();
 }
 
@@ -74,16 +79,20 @@ void grow(GrowingLog& log, RandomStream& random, bool needs_election) {
 TEST_CASE("history: two foundings diverge, whether their terms are equal or not") {
   const int term = GENERATE(1, 2, 7);
   const GrowingLog old = GrowingLog().lead(1, 11, 5).commit();
-  CHECK(compared(old.history(), GrowingLog().lead(term, 22, 9).commit().history()) == Divergence::founding);
+  CHECK(compared(old.history(), GrowingLog().lead(term, 22, 9).commit().history()) ==
+        Divergence::founding);
   CHECK(compared(old.history(), GrowingLog().lead(term, 22).history()) == Divergence::founding);
 }
 
 TEST_CASE("history: a founding that was never committed is replaced like any other entry") {
-  CHECK(!compared(GrowingLog().lead(1, 11).history(), GrowingLog().lead(2, 22, 3).commit().history()));
+  CHECK(!compared(GrowingLog().lead(1, 11).history(),
+                  GrowingLog().lead(2, 22, 3).commit().history()));
 }
 
 TEST_CASE("history: nodes that were formatted with different voters diverge before any election") {
-  CHECK(compared(GrowingLog().history(), GrowingLog{Recovered::bootstrap(voters_up_to(2))}.history()) == Divergence::founding);
+  CHECK(compared(GrowingLog().history(),
+                 GrowingLog{Recovered::bootstrap(voters_up_to(2))}.history()) ==
+        Divergence::founding);
 }
 
 TEST_CASE("history: an empty node and a node that was only formatted fit a running quorum") {
@@ -101,20 +110,26 @@ TEST_CASE("history: a later leader may replace entries that were not committed, 
 
 TEST_CASE("history: two leaders of one term diverge before either has committed") {
   const GrowingLog backup = GrowingLog().lead(1, 11, 5).commit();
-  CHECK(compared(GrowingLog(backup).lead(2, 21).history(), GrowingLog(backup).lead(2, 22).history()) == Divergence::leaders);
+  CHECK(compared(GrowingLog(backup).lead(2, 21).history(),
+                 GrowingLog(backup).lead(2, 22).history()) == Divergence::leaders);
 }
 
-TEST_CASE("history: a snapshot of an older program fits the rest of its quorum, and no new founding") {
+TEST_CASE(
+    "history: a snapshot of an older program fits the rest of its quorum, and no new founding") {
   GrowingLog upgraded;
-  upgraded.disk.entries.push_back({{Term(1), Index(2)}, NewLeader{NodeId(1), {.high = 0, .low = 101}}});
+  upgraded.disk.entries.push_back(
+      {{Term(1), Index(2)}, NewLeader{NodeId(1), {.high = 0, .low = 101}}});
   const History lagging = upgraded.append(2).commit().history();
   const History compacted = upgraded.append(5).commit().after_snapshot(false);
   CHECK(!compared(compacted, lagging));
   CHECK(!compared(compacted, upgraded.lead(2, 12, 3).commit().history()));
-  CHECK(compared(compacted, GrowingLog().lead(1, 22, 20).commit().history()) == Divergence::founding);
+  CHECK(compared(compacted, GrowingLog().lead(1, 22, 20).commit().history()) ==
+        Divergence::founding);
 }
 
-TEST_CASE("history: any backup fits the log that has grown from it, and no log that has grown from it otherwise") {
+TEST_CASE(
+    "history: any backup fits the log that has grown from it, and no log that has grown from it "
+    "otherwise") {
   RandomStream random(1);
   for (int round = 0; round < 2000; ++round) {
     GrowingLog backup;
@@ -124,7 +139,9 @@ TEST_CASE("history: any backup fits the log that has grown from it, and no log t
     GrowingLog restored = backup;
     grow(restored, random, true);
 
-    const auto shown = [&](const GrowingLog& log) { return random.chance({1, 2}) ? log.history() : log.after_snapshot(true); };
+    const auto shown = [&](const GrowingLog& log) {
+      return random.chance({1, 2}) ? log.history() : log.after_snapshot(true);
+    };
     REQUIRE(!compared(shown(backup), shown(survivor)));
     REQUIRE(compared(shown(restored), shown(survivor)));
   }
@@ -133,7 +150,9 @@ TEST_CASE("history: any backup fits the log that has grown from it, and no log t
 TEST_CASE("history: a lineage drops old terms, and keeps its founder") {
   Lineage lineage;
   for (int term = 1; term <= 3000; ++term)
-    add_term(lineage, {{Term(term), Index(term + 1)}, NewLeader{NodeId(1), Incarnation::of(0, term == 1 ? 11 : 12)}},
+    add_term(lineage,
+             {{Term(term), Index(term + 1)},
+              NewLeader{NodeId(1), Incarnation::of(0, term == 1 ? 11 : 12)}},
              Index(term));
   CHECK(lineage.terms.size() == lineage_terms_max);
   const History old{std::make_shared<Lineage>(lineage), Index(3001), Index(3000), Term(3000)};
@@ -141,29 +160,36 @@ TEST_CASE("history: a lineage drops old terms, and keeps its founder") {
   CHECK(compared(old, GrowingLog().lead(1, 22).commit().history()) == Divergence::founding);
 }
 
-TEST_CASE("history: a node is left out when the others leave it no majority of its voters, or are one of its settings") {
-  const auto [voters, configured, others, is_left_out] = GENERATE(table<int, int, int, bool>({{3, 3, 1, false},
-                                                                                              {3, 3, 2, true},
-                                                                                              {2, 2, 1, true},
-                                                                                              {4, 4, 1, false},
-                                                                                              {4, 4, 2, true},
-                                                                                              {5, 5, 2, false},
-                                                                                              {5, 5, 3, true},
-                                                                                              {1, 2, 1, false},
-                                                                                              {1, 3, 1, false},
-                                                                                              {1, 3, 2, true}}));
+TEST_CASE(
+    "history: a node is left out when the others leave it no majority of its voters, or are one of "
+    "its settings") {
+  const auto [voters, configured, others, is_left_out] =
+      GENERATE(table<int, int, int, bool>({{3, 3, 1, false},
+                                           {3, 3, 2, true},
+                                           {2, 2, 1, true},
+                                           {4, 4, 1, false},
+                                           {4, 4, 2, true},
+                                           {5, 5, 2, false},
+                                           {5, 5, 3, true},
+                                           {1, 2, 1, false},
+                                           {1, 3, 1, false},
+                                           {1, 3, 2, true}}));
   std::set<NodeId> named;
   for (int node = 1; node <= configured; ++node) named.insert(NodeId(node));
   OtherHistories seen;
-  for (int node = 2; node < 2 + others; ++node) seen.add(NodeId(node), Divergence::founding, Time());
+  for (int node = 2; node < 2 + others; ++node)
+    seen.add(NodeId(node), Divergence::founding, Time());
   CHECK(seen.outnumber(voters_up_to(voters), named) == is_left_out);
   seen.expire(Time(1s));
   CHECK(!seen.outnumber(voters_up_to(voters), named));
 }
 
-TEST_CASE("history: a forced recovery keeps the log, fits a survivor that has no more, and diverges from one that has") {
+TEST_CASE(
+    "history: a forced recovery keeps the log, fits a survivor that has no more, and diverges from "
+    "one that has") {
   GrowingLog log = GrowingLog().lead(1, 11, 5).commit().append(2);
-  Core survivor({.bootstrap = {}, .incarnation = Incarnation::of(0, 33)}, replica(3), log.disk, RandomStream(1), Time());
+  Core survivor({.bootstrap = {}, .incarnation = Incarnation::of(0, 33)}, replica(3), log.disk,
+                RandomStream(1), Time());
   survivor.start();
   const Effects effects = survivor.force_sole_voter();
 

@@ -8,7 +8,9 @@ using namespace faultline::raft::testing;
 
 namespace {
 
-AppendAccepted accepted(int index) { return {.received = Index(index), .durable = Index(index), .read_round = 0}; }
+AppendAccepted accepted(int index) {
+  return {.received = Index(index), .durable = Index(index), .read_round = 0};
+}
 
 /// Voter 1 leads, and voter 2 has all of its log. Returns: its term.
 int lead(Talk& talk) {
@@ -29,7 +31,9 @@ Rejection asked(Talk& talk, Input input) {
 
 }  // namespace
 
-TEST_CASE("thesis 6.2: voters that ask to be served do not hear their leader, so they do not keep it in office") {
+TEST_CASE(
+    "thesis 6.2: voters that ask to be served do not hear their leader, so they do not keep it in "
+    "office") {
   Talk talk(1, {});
   const int term = lead(talk);
   for (int i = 0; i < 8; ++i) {
@@ -39,7 +43,9 @@ TEST_CASE("thesis 6.2: voters that ask to be served do not hear their leader, so
   CHECK_FALSE(talk.core().leads());
 }
 
-TEST_CASE("thesis 4.2.1: an observer is made a voter when it has caught up, unless it has been silent since") {
+TEST_CASE(
+    "thesis 4.2.1: an observer is made a voter when it has caught up, unless it has been silent "
+    "since") {
   Talk talk(1, {});
   const int term = lead(talk);
   const AddVoter add{.voter = {key(9), ""}};
@@ -59,7 +65,9 @@ TEST_CASE("thesis 4.2.1: an observer is made a voter when it has caught up, unle
   CHECK(asked(talk, add) == Rejection::none);
 }
 
-TEST_CASE("thesis 4.2.2: a leader that removes itself stays until that is committed, whatever is committed before") {
+TEST_CASE(
+    "thesis 4.2.2: a leader that removes itself stays until that is committed, whatever is "
+    "committed before") {
   Talk talk(1, {});
   const int term = lead(talk);
   CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
@@ -76,7 +84,8 @@ TEST_CASE("thesis 4.2.2: a leader that removes itself stays until that is commit
 TEST_CASE("KIP-853: no voter is removed while those that would stay are silent") {
   Talk talk(1, {});
   const int term = lead(talk);
-  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);  // Voter 3 has not responded since the election.
+  // Voter 3 has not responded since the election.
+  CHECK(asked(talk, RemoveVoter{key(2)}) == Rejection::majority_silent);
   talk.hear(3, term, accepted(2));
   talk.pass(1s);
   talk.hear(2, term, accepted(2));  // the third is gone
@@ -113,7 +122,9 @@ TEST_CASE("KIP-853: a voter that is not there is not counted on to lead") {
   CHECK(asked(talk, RemoveVoter{key(1)}) == Rejection::none);
 }
 
-TEST_CASE("thesis 3.10: a successor is told when it has the whole log, and the voters do not change meanwhile") {
+TEST_CASE(
+    "thesis 3.10: a successor is told when it has the whole log, and the voters do not change "
+    "meanwhile") {
   Talk talk(1, {});
   const int term = lead(talk);
   CHECK(asked(talk, Propose{{Slice::copy_of("a")}}) == Rejection::none);
@@ -125,7 +136,9 @@ TEST_CASE("thesis 3.10: a successor is told when it has the whole log, and the v
   talk.said<TimeoutNow>();
 }
 
-TEST_CASE("raft 5.3: a follower that has lost what it had acknowledged gets it again; a rejection from before changes nothing") {
+TEST_CASE(
+    "raft 5.3: a follower that has lost what it had acknowledged gets it again; a rejection from "
+    "before changes nothing") {
   Talk talk(1, {1});
   const int term = lead(talk);
   AppendRejected rejected{.previous = Index(3), .hint = at(0, 1), .read_round = 0};
@@ -144,7 +157,8 @@ TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
   Talk talk(1, {1});
   const int term = lead(talk);
   const auto take_snapshot = [&](int index) {
-    talk.step(SnapshotTaken{.snapshot = talk.core().describe_snapshot(Index(index), 4), .discard_to = Index(2)});
+    talk.step(SnapshotTaken{.snapshot = talk.core().describe_snapshot(Index(index), 4),
+                            .discard_to = Index(2)});
   };
   take_snapshot(2);
   talk.hear(9, term, Observe{.last = at(0, 0)});
@@ -162,7 +176,9 @@ TEST_CASE("raft 7: a snapshot of which nothing arrives yields to a newer one") {
   CHECK(sent == std::vector{Index(2), Index(2), Index(3), Index(3)});
 }
 
-TEST_CASE("thesis 4.2.1: an observer that responds at once, but lacks committed entries, is not made a voter") {
+TEST_CASE(
+    "thesis 4.2.1: an observer that responds at once, but lacks committed entries, is not made a "
+    "voter") {
   Talk talk(1, {});
   const int term = lead(talk);
   const AddVoter add{.voter = {key(9), ""}};

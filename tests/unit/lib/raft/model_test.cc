@@ -47,7 +47,8 @@ std::optional<std::uint64_t> first_seed(const Hunt& hunt, bool planted) {
 
 }  // namespace
 
-TEST_CASE("model: no seed breaks a promise of figure 3 of the paper, and the healed majority goes on") {
+TEST_CASE(
+    "model: no seed breaks a promise of figure 3 of the paper, and the healed majority goes on") {
   ChaosResult total;
   constexpr std::uint64_t seeds = 400;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -72,8 +73,10 @@ TEST_CASE("model: no seed breaks a promise of figure 3 of the paper, and the hea
 }
 
 TEST_CASE("model: each known bug is found, and the same hunt without it finds nothing") {
-  const ChaosOptions fixed_voters{.churn = true, .voters = 5, .members_change = false, .wipes = false};
-  const ChaosOptions changing_voters{.churn = true, .voters = 4, .members_change = true, .wipes = false};
+  const ChaosOptions fixed_voters{
+      .churn = true, .voters = 5, .members_change = false, .wipes = false};
+  const ChaosOptions changing_voters{
+      .churn = true, .voters = 4, .members_change = true, .wipes = false};
   const std::vector<Hunt> hunts{
       {&bugs::raft_figure_8, 1000, Rule::leader_completeness, fixed_voters},
       {&bugs::raft_single_server_change, 1000, Rule::leader_completeness, changing_voters},

@@ -63,8 +63,8 @@ class Oracle {
     Index commit;
     bool led = false;
   };
-  void after_step(const Core& core, const Before& before, const Effects& effects, const Machine& machine_before,
-                  const DiskOf& disks);
+  void after_step(const Core& core, const Before& before, const Effects& effects,
+                  const Machine& machine_before, const DiskOf& disks);
   void check_restored(const Core& core, Index index, std::uint64_t state);
   void read_asked(std::uint64_t id) { reads_[id] = committed_end(); }
   void report(Rule rule, std::string what);
@@ -91,7 +91,8 @@ class Oracle {
   void check_leadership(const Core& core, const Before& before, const Effects& effects);
   void check_appends(const Core& core, const Effects& effects);
   void check_votes(const Effects& effects);
-  void check_applied(const Core& core, const Effects& effects, Machine machine, const DiskOf& disks);
+  void check_applied(const Core& core, const Effects& effects, Machine machine,
+                     const DiskOf& disks);
   void check_majority(const Core& core, const Position& position, const DiskOf& disks);
 
   std::map<Term, ReplicaKey> leaders_;

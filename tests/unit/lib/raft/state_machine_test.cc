@@ -34,7 +34,9 @@ struct OnNode : Step {
 };
 
 struct OnLive : OnNode {
-  void checkPreconditions(const Model& model) const override { RC_PRE(bool(model.up[static_cast<std::size_t>(node)])); }
+  void checkPreconditions(const Model& model) const override {
+    RC_PRE(bool(model.up[static_cast<std::size_t>(node)]));
+  }
 };
 
 struct Proposes : OnLive {
@@ -50,10 +52,14 @@ struct HandsOver : OnLive {
   void act(World& world) const override { (void)world.ask(node, TransferLeadership{std::nullopt}); }
 };
 struct RemovesNext : OnLive {
-  void act(World& world) const override { (void)world.ask(node, RemoveVoter{world.node((node + 1) % 5).key}); }
+  void act(World& world) const override {
+    (void)world.ask(node, RemoveVoter{world.node((node + 1) % 5).key});
+  }
 };
 struct AddsNext : OnLive {
-  void act(World& world) const override { (void)world.ask(node, AddVoter{world.voter((node + 1) % 5)}); }
+  void act(World& world) const override {
+    (void)world.ask(node, AddVoter{world.voter((node + 1) % 5)});
+  }
 };
 struct Crashes : OnLive {
   void apply(Model& model) const override { model.up[static_cast<std::size_t>(node)] = false; }
@@ -84,8 +90,10 @@ TEST_CASE("rc::state: no sequence of commands to five voters breaks a promise") 
     world.weather.lose = {5, 100};
     world.weather.repeat = {5, 100};
     world.run_for(400ms);
-    rc::state::check(Model(), world,
-                     rc::state::gen::execOneOfWithArgs<Proposes, Proposes, Snapshots, Reads, HandsOver, RemovesNext, AddsNext,
-                                                       Crashes, Restarts, Restarts, IsCutOff, Heals, Heals, Waits>());
+    rc::state::check(
+        Model(), world,
+        rc::state::gen::execOneOfWithArgs<Proposes, Proposes, Snapshots, Reads, HandsOver,
+                                          RemovesNext, AddsNext, Crashes, Restarts, Restarts,
+                                          IsCutOff, Heals, Heals, Waits>());
   }));
 }

@@ -34,13 +34,18 @@ TEST_CASE("raft: a voter that wrongly takes the leader for departed does not end
   CHECK(world.core(leader).term() == term);
 }
 
-TEST_CASE("raft: a message that contradicts what the receiver knows is not plausible, and its legal twin is") {
+TEST_CASE(
+    "raft: a message that contradicts what the receiver knows is not plausible, and its legal twin "
+    "is") {
   Talk talk(2, {1, 2, 2});
   talk.hear(2, 2, append(at(2, 4), {}, 3));
   const auto plausible = [&](int from, int term, MessageBody body) {
-    return check_plausible(talk.core(), {key(from), key(1), Term(term), std::move(body)}).has_value();
+    return check_plausible(talk.core(), {key(from), key(1), Term(term), std::move(body)})
+        .has_value();
   };
-  const auto snapshot = [](Position last, const VoterSet& set) { return SnapshotChunk{{last, set, 0}, 0, {}, 0}; };
+  const auto snapshot = [](Position last, const VoterSet& set) {
+    return SnapshotChunk{{last, set, 0}, 0, {}, 0};
+  };
   CHECK_FALSE(plausible(3, (1 << 30) - 1, vote(at(0, 0))));
   CHECK(plausible(3, 100'000, vote(at(0, 0))));
   CHECK_FALSE(plausible(3, 2, append(at(2, 4), {})));

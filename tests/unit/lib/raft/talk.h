@@ -12,7 +12,9 @@
 
 namespace faultline::raft::testing {
 
-inline ReplicaKey key(int node) { return {NodeId(node), DirectoryId{.high = 7, .low = static_cast<std::uint64_t>(node)}}; }
+inline ReplicaKey key(int node) {
+  return {NodeId(node), DirectoryId{.high = 7, .low = static_cast<std::uint64_t>(node)}};
+}
 
 inline VoterSet voters(std::initializer_list<int> nodes) {
   std::vector<Voter> result;
@@ -35,15 +37,21 @@ inline std::vector<Entry> entries(std::initializer_list<int> terms) {
 /// Wraps voter 1 of three, and queues its outgoing messages until the test reads them.
 class Talk {
  public:
-  Talk(int term, std::initializer_list<int> terms, const Config& config = {}, Position lost_end = {})
+  Talk(int term, std::initializer_list<int> terms, const Config& config = {},
+       Position lost_end = {})
       : core_(config, key(1),
-              {.hard_state = {Term(term), std::nullopt}, .snapshot = {}, .entries = entries(terms), .lost_end = lost_end},
+              {.hard_state = {Term(term), std::nullopt},
+               .snapshot = {},
+               .entries = entries(terms),
+               .lost_end = lost_end},
               RandomSource(1).stream("core"), now_) {
     take(core_.start());
   }
 
   Core& core() { return core_; }
-  void hear(int from, int term, MessageBody body) { step(Received{{key(from), key(1), Term(term), std::move(body)}}); }
+  void hear(int from, int term, MessageBody body) {
+    step(Received{{key(from), key(1), Term(term), std::move(body)}});
+  }
   void step(Input input) { take(core_.step(now_, std::move(input))); }
   void pass(Duration time) {
     now_ += time;
@@ -96,10 +104,13 @@ class Talk {
   Effects last_;
 };
 
-inline VoteRequest vote(Position last, VoteKind kind = VoteKind::real) { return {.kind = kind, .last = last}; }
+inline VoteRequest vote(Position last, VoteKind kind = VoteKind::real) {
+  return {.kind = kind, .last = last};
+}
 
 inline AppendRequest append(Position previous, std::vector<Entry> what, int commit = 0) {
-  return {.previous = previous, .entries = std::move(what), .commit = Index(commit), .read_round = 0};
+  return {
+      .previous = previous, .entries = std::move(what), .commit = Index(commit), .read_round = 0};
 }
 
 }  // namespace faultline::raft::testing

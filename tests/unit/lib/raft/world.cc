@@ -16,7 +16,10 @@ constexpr std::size_t snapshot_bytes = 40;    // some chunks
 }  // namespace
 
 World::World(const WorldOptions& options)
-    : options_(options), source_(options.seed), net_(source_.stream("net")), disk_(source_.stream("disk")) {
+    : options_(options),
+      source_(options.seed),
+      net_(source_.stream("net")),
+      disk_(source_.stream("disk")) {
   const int count = options.voters + options.observers;
   nodes_.resize(static_cast<std::size_t>(count));
   cut_.resize(static_cast<std::size_t>(count * count));
@@ -49,14 +52,17 @@ void World::start(int i) {
   self.syncing = false;
   self.tick_at = no_deadline;
   self.machine = {};
-  self.core.emplace(config, self.key, self.disk->durable, source_.stream(fmt::format("core {} {}", i, self.life)), now_);
-  const Oracle::Before before{.term = self.core->term(), .commit = self.core->commit_index(), .led = false};
+  self.core.emplace(config, self.key, self.disk->durable,
+                    source_.stream(fmt::format("core {} {}", i, self.life)), now_);
+  const Oracle::Before before{
+      .term = self.core->term(), .commit = self.core->commit_index(), .led = false};
   carry_out(i, self.core->start(), before);
 }
 
 void World::step(int i, Input input) {
   Node& self = node(i);
-  const Oracle::Before before{.term = self.core->term(), .commit = self.core->commit_index(), .led = self.core->leads()};
+  const Oracle::Before before{
+      .term = self.core->term(), .commit = self.core->commit_index(), .led = self.core->leads()};
   ++steps_;
   carry_out(i, self.core->step(now_, std::move(input)), before);
 }
@@ -74,7 +80,8 @@ void World::carry_out(int i, Effects effects, const Oracle::Before& before) {
     auto& body = std::get<SnapshotChunk>(chunk.message.body);
     const auto file = self.disk->snapshots.find(body.snapshot.last.index);
     if (file == self.disk->snapshots.end()) continue;
-    body.data = Slice::copy_of(std::string_view(file->second).substr(body.offset, chunk.size_bytes));
+    body.data =
+        Slice::copy_of(std::string_view(file->second).substr(body.offset, chunk.size_bytes));
     post(std::move(chunk.message));
   }
   if (effects.fatal) return crash(i);
@@ -91,7 +98,11 @@ void World::schedule(int i) {
   if (self.disk->has_pending() && !self.syncing) {
     self.syncing = true;
     const Duration taken = disk_.between(weather.sync_min, weather.sync_max);
-    push({.at = now_ + taken, .kind = Kind::synced, .node = i, .life = self.life, .argument = self.disk->last_pending()});
+    push({.at = now_ + taken,
+          .kind = Kind::synced,
+          .node = i,
+          .life = self.life,
+          .argument = self.disk->last_pending()});
   }
   const Time deadline = std::max(self.core->next_deadline(), now_);
   if (deadline >= self.tick_at) return;
@@ -105,7 +116,9 @@ ProposalOutcome World::ask(int i, Input input) {
   return *node(i).outcome;
 }
 
-ProposalOutcome World::propose(int i, std::string_view text) { return ask(i, Propose{{Slice::copy_of(text)}}); }
+ProposalOutcome World::propose(int i, std::string_view text) {
+  return ask(i, Propose{{Slice::copy_of(text)}});
+}
 
 void World::read(int i) {
   const std::uint64_t id = next_read_++;
@@ -175,13 +188,15 @@ void World::post_once(const Message& message) {
 void World::push(Event event) {
   event.order = ++order_;
   events_.push_back(event);
-  std::ranges::push_heap(events_,
-                         [](const Event& a, const Event& b) { return std::tie(a.at, a.order) > std::tie(b.at, b.order); });
+  std::ranges::push_heap(events_, [](const Event& a, const Event& b) {
+    return std::tie(a.at, a.order) > std::tie(b.at, b.order);
+  });
 }
 
 World::Event World::pop() {
-  std::ranges::pop_heap(events_,
-                        [](const Event& a, const Event& b) { return std::tie(a.at, a.order) > std::tie(b.at, b.order); });
+  std::ranges::pop_heap(events_, [](const Event& a, const Event& b) {
+    return std::tie(a.at, a.order) > std::tie(b.at, b.order);
+  });
   const Event event = events_.back();
   events_.pop_back();
   return event;
@@ -203,9 +218,11 @@ void World::handle(const Event& event) {
   if (event.kind == Kind::deliver) {
     auto [message, history] = std::move(mail_[event.argument]);
     if (self.core && find_divergence(self.core->history(), history))
-      oracle_.report(Rule::core_invariant, "two histories within the fault model: " + to_string(message));
+      oracle_.report(Rule::core_invariant,
+                     "two histories within the fault model: " + to_string(message));
     free_mail_.push_back(event.argument);
-    if (self.core && !cut_[index(message.from.node.value(), event.node)]) step(event.node, Received{std::move(message)});
+    if (self.core && !cut_[index(message.from.node.value(), event.node)])
+      step(event.node, Received{std::move(message)});
     return;
   }
   if (!self.core || self.life != event.life) return;
@@ -259,10 +276,11 @@ std::string World::describe() {
     }
     const Core& self = core(i);
     constexpr std::array<std::string_view, 3> roles{"follower", "candidate", "leader"};
-    text +=
-        fmt::format("{} of {}, term {}, base {}, last {}, durable {}, commit {}, voters", roles[self.role().index()],
-                    self.leader() ? to_string(*self.leader()) : "no leader", self.term().value(), to_string(self.log().base()),
-                    to_string(self.log().last()), self.durable_index().value(), self.commit_index().value());
+    text += fmt::format(
+        "{} of {}, term {}, base {}, last {}, durable {}, commit {}, voters",
+        roles[self.role().index()], self.leader() ? to_string(*self.leader()) : "no leader",
+        self.term().value(), to_string(self.log().base()), to_string(self.log().last()),
+        self.durable_index().value(), self.commit_index().value());
     for (const Voter& voter : self.voters()) text += " " + to_string(voter.key);
   }
   return text;

@@ -113,7 +113,8 @@ class World {
     Kind kind = Kind::tick;
     int node = 0;
     std::uint64_t life = 0;
-    std::uint64_t argument = 0;  // of deliver: a slot of mail_; of synced: the last sequence that is covered
+    // of deliver: a slot of mail_; of synced: the last sequence that is covered
+    std::uint64_t argument = 0;
   };
 
   std::size_t index(int from, int to) const { return static_cast<std::size_t>(from * size() + to); }

@@ -49,12 +49,15 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "fiber: sleepers wake in the order of their deadlines, equal ones in the order of arming") {
+TEST_CASE_METHOD(
+    Fixture,
+    "fiber: sleepers wake in the order of their deadlines, equal ones in the order of arming") {
   struct Sleeper {
     Duration delay;
     const char* name;
   };
-  for (const Sleeper& sleeper : {Sleeper{30ms, "a"}, Sleeper{10ms, "b"}, Sleeper{20ms, "c"}, Sleeper{10ms, "d"}}) {
+  for (const Sleeper& sleeper :
+       {Sleeper{30ms, "a"}, Sleeper{10ms, "b"}, Sleeper{20ms, "c"}, Sleeper{10ms, "d"}}) {
     world.spawn_root("sleeper", [this, sleeper] {
       REQUIRE(sleep_until(at(sleeper.delay)).has_value());
       log.push_back(sleeper.name);
@@ -65,7 +68,9 @@ TEST_CASE_METHOD(Fixture, "fiber: sleepers wake in the order of their deadlines,
   CHECK(world.fiber_count() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "fiber: a lazily armed timer that goes off early is armed again for the present deadline") {
+TEST_CASE_METHOD(
+    Fixture,
+    "fiber: a lazily armed timer that goes off early is armed again for the present deadline") {
   WaitQueue queue;
   world.spawn_root("waiter", [&] {
     CHECK(queue.wait(at(10ms)) == Wake::ready);
@@ -79,7 +84,8 @@ TEST_CASE_METHOD(Fixture, "fiber: a lazily armed timer that goes off early is ar
   CHECK(log.size() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "fiber: an exception in flight survives a suspension inside a catch block") {
+TEST_CASE_METHOD(Fixture,
+                 "fiber: an exception in flight survives a suspension inside a catch block") {
   Event other;
   world.spawn_root("catcher", [&] {
     try {
@@ -107,7 +113,8 @@ TEST_CASE_METHOD(Fixture, "fiber: an exception in flight survives a suspension i
   CHECK(std::uncaught_exceptions() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "fiber: an exception that escapes is rethrown outside, and the others go on") {
+TEST_CASE_METHOD(Fixture,
+                 "fiber: an exception that escapes is rethrown outside, and the others go on") {
   world.spawn_root("bad", [] { throw std::string("assertion"); });
   world.spawn_root("good", [&] { log.push_back("good"); });
   CHECK_THROWS_AS(world.run(), std::string);
@@ -162,7 +169,9 @@ struct Witness {
 };
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "crash: fibers are unwound youngest first, wherever they wait, and nothing after the wait runs") {
+TEST_CASE_METHOD(Fixture,
+                 "crash: fibers are unwound youngest first, wherever they wait, and nothing after "
+                 "the wait runs") {
   Mutex mutex;
   world.spawn_root("parent", [&] {
     const Witness witness{log, "parent"};
@@ -188,13 +197,15 @@ TEST_CASE_METHOD(Fixture, "crash: fibers are unwound youngest first, wherever th
   CHECK(world.fiber_count() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "crash: a parent inside its group's destructor finishes it and then goes no further") {
+TEST_CASE_METHOD(
+    Fixture, "crash: a parent inside its group's destructor finishes it and then goes no further") {
   world.spawn_root("parent", [&] {
     {
       TaskGroup group(world);
       group.spawn("child", [&] {
         const Witness inner{log, "child"};
-        // Deaf to cancellation for the time of the test, so that the parent is still joining when the crash comes.
+        // Deaf to cancellation for the time of the test, so that the parent is still joining when
+        // the crash comes.
         park_uncancellable();
         log.push_back("child went on");
       });
@@ -229,7 +240,9 @@ TEST_CASE_METHOD(Fixture, "crash: a parent that joined a cancelled group starts 
   CHECK(world.fiber_count() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "semaphore: a large request is not starved, and one that gives up lets those after it pass") {
+TEST_CASE_METHOD(
+    Fixture,
+    "semaphore: a large request is not starved, and one that gives up lets those after it pass") {
   Semaphore permits(3);
   REQUIRE(permits.try_acquire(3));
   world.spawn_root("large", [&] {
@@ -250,7 +263,9 @@ TEST_CASE_METHOD(Fixture, "semaphore: a large request is not starved, and one th
   CHECK(permits.available() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "channel: senders wait while it is full, and what was sent can be received after close") {
+TEST_CASE_METHOD(
+    Fixture,
+    "channel: senders wait while it is full, and what was sent can be received after close") {
   Channel<int> channel(2);
   world.spawn_root("sender", [&] {
     for (int i = 0; i < 5; ++i) REQUIRE(channel.send(i).has_value());
@@ -268,12 +283,14 @@ TEST_CASE_METHOD(Fixture, "channel: senders wait while it is full, and what was 
   CHECK(log.size() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "schedule: a sampled order is a function of the seed and visits every fiber") {
+TEST_CASE_METHOD(Fixture,
+                 "schedule: a sampled order is a function of the seed and visits every fiber") {
   const auto order = [&](std::uint64_t seed) {
     RandomStream schedule = RandomSource(seed).stream("schedule");
     world.set_schedule(&schedule);
     std::string text;
-    for (int i = 0; i < 8; ++i) world.spawn_root("f", [&text, i] { text += static_cast<char>('a' + i); });
+    for (int i = 0; i < 8; ++i)
+      world.spawn_root("f", [&text, i] { text += static_cast<char>('a' + i); });
     world.run();
     world.set_schedule(nullptr);
     return text;
@@ -285,7 +302,9 @@ TEST_CASE_METHOD(Fixture, "schedule: a sampled order is a function of the seed a
   CHECK(first != "abcdefgh");
 }
 
-TEST_CASE("stacks: after a burst the pool trims the stacks that it will reuse last, not the one that has just come back") {
+TEST_CASE(
+    "stacks: after a burst the pool trims the stacks that it will reuse last, not the one that has "
+    "just come back") {
   FiberStackPool pool;
   std::vector<FiberStack> burst(1000);
   for (FiberStack& stack : burst) {

@@ -31,7 +31,9 @@ class TimedWorld final : public Tasks, public Clock {
 
 constexpr std::size_t megabyte = 1'000'000;
 
-TEST_CASE("maybe_yield: among a hundred busy fibers the loop turns every millisecond, and a short piece of work goes first") {
+TEST_CASE(
+    "maybe_yield: among a hundred busy fibers the loop turns every millisecond, and a short piece "
+    "of work goes first") {
   FiberStackPool stacks;
   TimedWorld world(stacks);
   for (int i = 0; i < 100; ++i) {
@@ -58,11 +60,15 @@ TEST_CASE("maybe_yield: among a hundred busy fibers the loop turns every millise
   CHECK_FALSE(world.has_ready());
 }
 
-TEST_CASE("memory pool: large charges leave space for smaller ones, and the smallest are always granted") {
+TEST_CASE(
+    "memory pool: large charges leave space for smaller ones, and the smallest are always "
+    "granted") {
   MemoryPool pool(100 * megabyte);
   std::deque<MemoryAccount> accounts;
   std::deque<MemoryCharge> charges;
-  const auto take = [&](std::size_t bytes) { return charges.emplace_back(accounts.emplace_back(pool)).try_grow(bytes); };
+  const auto take = [&](std::size_t bytes) {
+    return charges.emplace_back(accounts.emplace_back(pool)).try_grow(bytes);
+  };
   for (const std::size_t bytes : {10 * megabyte, megabyte, megabyte / 10}) {
     REQUIRE(take(bytes));
     while (take(bytes)) REQUIRE(pool.used() <= pool.capacity());
@@ -73,7 +79,9 @@ TEST_CASE("memory pool: large charges leave space for smaller ones, and the smal
   CHECK(pool.used() == 0);
 }
 
-TEST_CASE("memory pool: charges that grow side by side all get to their end, also those larger than the pool") {
+TEST_CASE(
+    "memory pool: charges that grow side by side all get to their end, also those larger than the "
+    "pool") {
   const std::size_t steps = GENERATE(4U, 12U);
   FiberStackPool stacks;
   TimedWorld world(stacks);

@@ -13,7 +13,8 @@ struct Rolled {
   bool forced = false;
 
   static constexpr TracePoint point{"test.rolled", TraceLevel::info};
-  static constexpr std::tuple fields{EventField("log", &Rolled::directory), EventField("epoch", &Rolled::epoch),
+  static constexpr std::tuple fields{EventField("log", &Rolled::directory),
+                                     EventField("epoch", &Rolled::epoch),
                                      EventField("forced", &Rolled::forced)};
 };
 

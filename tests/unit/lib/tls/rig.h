@@ -17,10 +17,14 @@ struct Rig {
 
   explicit Rig(const sim::Options& options = {}) : world(options) {}
 
-  Identity issue(const std::string& name, std::vector<std::string> hosts, const Identity& by, Duration lifetime = 24h) {
-    return *issue_certificate(env.secrets, by, {name, std::move(hosts), start - 1h, start + lifetime});
+  Identity issue(const std::string& name, std::vector<std::string> hosts, const Identity& by,
+                 Duration lifetime = 24h) {
+    return *issue_certificate(env.secrets, by,
+                              {name, std::move(hosts), start - 1h, start + lifetime});
   }
-  Identity another_authority() { return *make_authority(env.secrets, {"authority", {}, start - 1h, start + 1000h}); }
+  Identity another_authority() {
+    return *make_authority(env.secrets, {"authority", {}, start - 1h, start + 1000h});
+  }
   static void present(Settings& settings, const Identity& identity) {
     settings.key = {.text = identity.key};
     settings.chain = {.text = identity.certificate};
@@ -60,12 +64,14 @@ struct Rig {
   }
   static void greet(Env&, Stream& stream) {
     std::array<std::uint8_t, 5> response{};
-    if (write_all(stream, as_bytes("hello"), no_deadline) && read_exactly(stream, response, no_deadline))
+    if (write_all(stream, as_bytes("hello"), no_deadline) &&
+        read_exactly(stream, response, no_deadline))
       REQUIRE(as_text(response) == "hello");
   }
 
   sim::World world;
-  sim::NodeId operator_node = world.add_node("operator", {}, [](Env&) { static_cast<void>(sleep_until(no_deadline)); });
+  sim::NodeId operator_node =
+      world.add_node("operator", {}, [](Env&) { static_cast<void>(sleep_until(no_deadline)); });
   Env& env = world.env(operator_node);
   WallTime start = env.clock.wall_now();
   Identity authority = another_authority();

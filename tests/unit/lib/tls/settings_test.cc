@@ -8,14 +8,16 @@ using namespace faultline::tls;
 using Catch::Contains;
 
 TEST_CASE("tls: the first principal rule that matches the whole subject gives the name") {
-  const PrincipalRules rules =
-      *PrincipalRules::parse("RULE:^CN=(.*?),OU=Services$/$1/L, RULE:CN=(\\w+),OU=(\\w+)/$1@$2$3/U,RULE:O=a\\/(.)/x\\/$1/");
+  const PrincipalRules rules = *PrincipalRules::parse(
+      "RULE:^CN=(.*?),OU=Services$/$1/L, "
+      "RULE:CN=(\\w+),OU=(\\w+)/$1@$2$3/U,RULE:O=a\\/(.)/x\\/$1/");
   CHECK(rules.name_of("CN=Orders,OU=Services") == "orders");
   CHECK(rules.name_of("CN=bob,OU=sales") == "BOB@SALES$3");
   CHECK(rules.name_of("O=a/b") == "x/b");
   CHECK(rules.name_of("CN=bob,OU=sales,O=other") == std::nullopt);
   CHECK(PrincipalRules::parse("RULE:x/y/, DEFAULT")->name_of("CN=bob") == "CN=bob");
-  for (const char* wrong : {"", "RULE:x", "RULE:x/y", "RULE:(/y/", "RULE:x/y/Z", "default", "DEFAULT DEFAULT"})
+  for (const char* wrong :
+       {"", "RULE:x", "RULE:x/y", "RULE:(/y/", "RULE:x/y/Z", "default", "DEFAULT DEFAULT"})
     CHECK_FALSE(PrincipalRules::parse(wrong));
 }
 
@@ -32,10 +34,12 @@ TEST_CASE("tls: settings that cannot work are refused with their reason") {
     Properties properties{{"ssl.keystore.location", "good"}};
     properties[key] = value;
     const Result<Settings> settings = settings_of(properties);
-    return (settings ? Context::open(rig.env, Role::server, *settings).error() : settings.error()).detail;
+    return (settings ? Context::open(rig.env, Role::server, *settings).error() : settings.error())
+        .detail;
   };
   CHECK(refusal_of("ssl.enabled.protocols", "TLSv1.2,TLSv1.1,TLSv1").empty());
-  CHECK_THAT(refusal_of("ssl.keystore.location", "s.jks"), Contains("keytool -importkeystore -srckeystore s.jks"));
+  CHECK_THAT(refusal_of("ssl.keystore.location", "s.jks"),
+             Contains("keytool -importkeystore -srckeystore s.jks"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "mixed"), Contains("for another key"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "cut"), Contains("certificate 2 is damaged"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "keyless"), Contains("no private key"));
@@ -53,7 +57,8 @@ TEST_CASE("tls: PEM in a setting needs no line breaks") {
   std::ranges::replace(rig.server.key.text, '\n', ' ');
   std::erase(rig.server.chain.text, '\n');
   std::string& trusted = rig.client.trust.text;
-  for (std::size_t at = trusted.find('\n'); at != std::string::npos; at = trusted.find('\n')) trusted.replace(at, 1, "\\n");
+  for (std::size_t at = trusted.find('\n'); at != std::string::npos; at = trusted.find('\n'))
+    trusted.replace(at, 1, "\\n");
   rig.run();
   REQUIRE(rig.connected);
 }
@@ -62,7 +67,8 @@ TEST_CASE("tls: a changed file replaces the certificate, and a bad one never doe
   Rig rig;
   std::string& file = rig.world.secret_files(rig.operator_node)["store"];
   file = rig.server_identity.key + rig.server_identity.certificate;
-  Settings settings{.key = {"store"}, .chain = {"store"}, .trust = rig.server.trust, .is_between_nodes = true};
+  Settings settings{
+      .key = {"store"}, .chain = {"store"}, .trust = rig.server.trust, .is_between_nodes = true};
   const std::unique_ptr<Context> context = *Context::open(rig.env, Role::server, settings);
   const auto is_taken = [&](const Identity& identity) {
     const std::optional<WallTime> before = context->expires_at();

@@ -18,14 +18,16 @@ Blob read_to_end(Env& env, Stream& stream) {
   Blob all;
   for (;;) {
     Blob buffer(1 + random.below(random.chance({1, 2}) ? 2000 : 100'000));
-    const Result<std::size_t> count = stream.read_some(buffer, after(env.clock.now(), random.between(0us, 500us)));
+    const Result<std::size_t> count =
+        stream.read_some(buffer, after(env.clock.now(), random.between(0us, 500us)));
     if (count.error() == Errc::timed_out) continue;
     if (*count == 0) return all;
     all.insert(all.end(), buffer.begin(), buffer.begin() + static_cast<std::ptrdiff_t>(*count));
   }
 }
 
-/// Each attempt has other bytes, so an attempt that timed out and still wrote something is noticed. Returns: what was written.
+/// Each attempt has other bytes, so an attempt that timed out and still wrote something is noticed.
+/// Returns: what was written.
 Blob write_with_short_deadlines(Env& env, Stream& stream, int& timeouts) {
   RandomStream random = env.random.stream("writes");
   const Blob source = noise(1, 200'000);
@@ -36,7 +38,8 @@ Blob write_with_short_deadlines(Env& env, Stream& stream, int& timeouts) {
       const std::size_t size = random.below(random.chance({1, 2}) ? 3 : 60'000);
       pieces.push_back(Bytes(source).subspan(random.below(1000), size));
     }
-    const Result<std::size_t> count = stream.write_some(pieces, after(env.clock.now(), random.between(0us, 500us)));
+    const Result<std::size_t> count =
+        stream.write_some(pieces, after(env.clock.now(), random.between(0us, 500us)));
     timeouts += count ? 0 : 1;
     if (count.error() == Errc::timed_out) continue;
     const std::size_t end = written.size() + *count;
@@ -69,9 +72,12 @@ std::uint64_t run_both_ways(std::uint64_t seed, const std::string& protocols) {
 
 }  // namespace
 
-TEST_CASE("tls: a reader and a writer with short deadlines share a stream, and a seed gives the same run twice") {
+TEST_CASE(
+    "tls: a reader and a writer with short deadlines share a stream, and a seed gives the same run "
+    "twice") {
   for (const char* protocols : {"TLSv1.2", "TLSv1.3"}) {
-    for (std::uint64_t seed = 1; seed <= 3; ++seed) REQUIRE(run_both_ways(seed, protocols) == run_both_ways(seed, protocols));
+    for (std::uint64_t seed = 1; seed <= 3; ++seed)
+      REQUIRE(run_both_ways(seed, protocols) == run_both_ways(seed, protocols));
   }
 }
 
@@ -112,7 +118,9 @@ TEST_CASE("tls: a stream that is destroyed with unsent records resets its connec
         Blob got(100'000);
         REQUIRE(read_exactly(stream, got, no_deadline).error() == Errc::connection_reset);
       },
-      [](Env& env, Stream& stream) { REQUIRE(write_all(stream, Bytes(noise(2, 100'000)), after(env.clock.now(), 1ms))); });
+      [](Env& env, Stream& stream) {
+        REQUIRE(write_all(stream, Bytes(noise(2, 100'000)), after(env.clock.now(), 1ms)));
+      });
   REQUIRE(rig.world.open_connections() == 0);
 }
 
@@ -155,11 +163,14 @@ TEST_CASE("tls: a server names a client only by a certificate that it has asked 
   Rig rig;
   rig.server.client_auth = auth;
   if (shown != "nothing")
-    Rig::present(rig.client, rig.issue("Acme, Inc", {}, shown == "trusted" ? rig.authority : rig.another_authority()));
+    Rig::present(
+        rig.client,
+        rig.issue("Acme, Inc", {}, shown == "trusted" ? rig.authority : rig.another_authority()));
   rig.run();
-  CHECK(rig.accepted.has_value() ==
-        (auth == ClientAuth::none || shown == "trusted" || (auth == ClientAuth::requested && shown == "nothing")));
-  CHECK(rig.client_name.value_or("") == (auth != ClientAuth::none && shown == "trusted" ? "CN=Acme\\, Inc" : ""));
+  CHECK(rig.accepted.has_value() == (auth == ClientAuth::none || shown == "trusted" ||
+                                     (auth == ClientAuth::requested && shown == "nothing")));
+  CHECK(rig.client_name.value_or("") ==
+        (auth != ClientAuth::none && shown == "trusted" ? "CN=Acme\\, Inc" : ""));
 }
 
 TEST_CASE("tls: a client whose subject matches no rule is refused") {

@@ -17,7 +17,8 @@ namespace {
 constexpr std::string_view signs_of_server =
     "node.id broker.id process.roles listeners advertised.listeners advertised.host.name log.dirs "
     "offsets.topic.replication.factor default.replication.factor min.insync.replicas";
-constexpr std::string_view server_images = "kafka kafka-native cp-kafka cp-server cp-enterprise-kafka confluent-local";
+constexpr std::string_view server_images =
+    "kafka kafka-native cp-kafka cp-server cp-enterprise-kafka confluent-local";
 
 // Returns the bare image name, such as "cp-kafka" for "confluentinc/cp-kafka:7.6.0".
 std::string_view image_name(std::string_view image) {
@@ -27,8 +28,10 @@ std::string_view image_name(std::string_view image) {
 
 bool is_ignored_by(std::string_view image, std::string_view variable) {
   const bool has_prefix_of_bitnami = variable.starts_with("KAFKA_CFG_");
-  if (image.find("bitnami") != std::string_view::npos) return variable.starts_with("KAFKA_") && !has_prefix_of_bitnami;
-  return has_prefix_of_bitnami && (image.starts_with("apache/") || image.starts_with("confluentinc/"));
+  if (image.find("bitnami") != std::string_view::npos)
+    return variable.starts_with("KAFKA_") && !has_prefix_of_bitnami;
+  return has_prefix_of_bitnami &&
+         (image.starts_with("apache/") || image.starts_with("confluentinc/"));
 }
 
 /// A Compose service, or a container of a Kubernetes workload.
@@ -40,15 +43,17 @@ struct Container {
   std::vector<Statement> of_topics{};  // Its command creates them.
 
   const Statement* find(std::string_view name) const {
-    const auto found = std::ranges::find_if(
-        settings, [&](const Statement& one) { return name_in_variable(one.name).value_or(one.name) == name; });
+    const auto found = std::ranges::find_if(settings, [&](const Statement& one) {
+      return name_in_variable(one.name).value_or(one.name) == name;
+    });
     return found == settings.end() || found->value == "ignored" ? nullptr : &*found;
   }
 
   bool is_server() const {
     const bool is_other_product = image_name(image).find("kafka-rest") != std::string_view::npos;
     const auto has = [&](std::string_view name) { return find(name) != nullptr; };
-    if (!is_other_product && std::ranges::any_of(list_items(signs_of_server, " "), has)) return true;
+    if (!is_other_product && std::ranges::any_of(list_items(signs_of_server, " "), has))
+      return true;
     return is_among(image_name(image), server_images) && !has_command;
   }
 };
@@ -58,7 +63,8 @@ struct Container {
 std::vector<Statement> topics_created_by(const YamlNode& command) {
   static const RE2 call(R"(kafka-topics((?:\\\n|[^\n;&])*))");
   static const RE2 name(R"(--topic[ ="']+([^\s"']+))");
-  static const RE2 setting(R"(--(?:config[ ="']+([\w.]+)=|(partitions|replication-factor)[ ="']+)([^\s"']+))");
+  static const RE2 setting(
+      R"(--(?:config[ ="']+([\w.]+)=|(partitions|replication-factor)[ ="']+)([^\s"']+))");
   std::string text = command.text;
   for (const YamlNode& word : command.children) text += " " + word.text;
 
@@ -66,9 +72,11 @@ std::vector<Statement> topics_created_by(const YamlNode& command) {
   re2::StringPiece calls(text);
   for (std::string words; RE2::FindAndConsume(&calls, call, &words);) {
     std::string topic;
-    if (words.find("--create") == std::string::npos || !RE2::PartialMatch(words, name, &topic)) continue;
+    if (words.find("--create") == std::string::npos || !RE2::PartialMatch(words, name, &topic))
+      continue;
     re2::StringPiece rest(words);
-    for (std::string key, option, value; RE2::FindAndConsume(&rest, setting, &key, &option, &value);) {
+    for (std::string key, option, value;
+         RE2::FindAndConsume(&rest, setting, &key, &option, &value);) {
       std::ranges::replace(option, '-', '.');
       statements.push_back({Scope::topic, key + option, value, command.line, topic});
     }
@@ -80,7 +88,8 @@ Container container_of(const YamlNode& node, const YamlNode& variables) {
   Container container{node["image"].text, all_statements(variables)};
   // If a variable has no value, Compose takes the value from its own environment.
   for (const YamlNode& variable : variables.children) {
-    const bool is_bare = variable.key.empty() ? variable.text.find('=') == std::string::npos : variable.text.empty();
+    const bool is_bare =
+        variable.key.empty() ? variable.text.find('=') == std::string::npos : variable.text.empty();
     if (is_bare && variable.children.empty())
       container.settings.push_back({{}, variable.key + variable.text, "$", variable.line});
   }
@@ -90,8 +99,10 @@ Container container_of(const YamlNode& node, const YamlNode& variables) {
     std::ranges::move(topics_created_by(node[key]), std::back_inserter(container.of_topics));
     for (Statement& statement : all_statements(node[key])) {
       statement.precedence = 1;  // A command overrides the variables.
-      const bool is_of_topic = std::ranges::count(container.of_topics, statement.name, &Statement::name) > 0;
-      if (!statement.name.empty() && !is_of_topic) container.settings.push_back(std::move(statement));
+      const bool is_of_topic =
+          std::ranges::count(container.of_topics, statement.name, &Statement::name) > 0;
+      if (!statement.name.empty() && !is_of_topic)
+        container.settings.push_back(std::move(statement));
     }
   }
   return container;
@@ -112,7 +123,8 @@ class ContainerReader {
     TRY(check_same_cluster(container));
 
     const Statement* roles = container.find("process.roles");
-    const bool is_controller = roles != nullptr && roles->value.find("controller") != std::string::npos;
+    const bool is_controller =
+        roles != nullptr && roles->value.find("controller") != std::string::npos;
     const bool is_broker = !is_controller || roles->value.find("broker") != std::string::npos;
     if (is_controller) file_.controllers += container.copies;
     if (is_broker) file_.brokers += container.copies;
@@ -122,7 +134,9 @@ class ContainerReader {
       statement.scope = Scope::broker;
       if (is_ignored_by(container.image, statement.name)) {
         statement.precedence = -2;
-        statement.doubt = "has a prefix that this image does not read: Bitnami's takes KAFKA_CFG_, and the others KAFKA_";
+        statement.doubt =
+            "has a prefix that this image does not read: Bitnami's takes KAFKA_CFG_, and the "
+            "others KAFKA_";
       }
       statement.name = name_in_variable(statement.name).value_or(statement.name);
       add_of_server(std::move(statement), is_broker);
@@ -137,9 +151,13 @@ class ContainerReader {
     if (quorum == nullptr) return {};
 
     const std::vector<std::string_view> members = list_items(quorum->value);
-    const auto is_known = [&](std::string_view member) { return quorum_.contains(std::string(member)); };
+    const auto is_known = [&](std::string_view member) {
+      return quorum_.contains(std::string(member));
+    };
     if (!quorum_.empty() && std::ranges::none_of(members, is_known))
-      return problem_at(name_, quorum->line, "this server belongs to a second cluster. Give a file with the servers of one cluster");
+      return problem_at(
+          name_, quorum->line,
+          "this server belongs to a second cluster. Give a file with the servers of one cluster");
     for (const std::string_view member : members) quorum_.emplace(member);
     return {};
   }
@@ -162,7 +180,9 @@ class ContainerReader {
     // If some brokers are also controllers, all brokers are treated as controllers. A controller's
     // setting is used only if no broker has that setting.
     if (statement.name == "process.roles" && !is_broker) return;
-    if (statement.name == "process.roles" && statement.value.find("controller") != std::string::npos) statement.precedence = 2;
+    if (statement.name == "process.roles" &&
+        statement.value.find("controller") != std::string::npos)
+      statement.precedence = 2;
     if (!is_broker) statement.precedence -= 1;
     file_.statements.push_back(std::move(statement));
   }
@@ -174,8 +194,11 @@ class ContainerReader {
 };
 
 bool is_ephemeral(const YamlNode& storage) {
-  const auto has_ephemeral_type = [](const YamlNode& volume) { return volume["type"].text == "ephemeral"; };
-  return has_ephemeral_type(storage) || std::ranges::any_of(storage["volumes"].children, has_ephemeral_type);
+  const auto has_ephemeral_type = [](const YamlNode& volume) {
+    return volume["type"].text == "ephemeral";
+  };
+  return has_ephemeral_type(storage) ||
+         std::ranges::any_of(storage["volumes"].children, has_ephemeral_type);
 }
 
 class KubernetesReader {
@@ -207,16 +230,22 @@ class KubernetesReader {
 
  private:
   Result<> add_cluster(const YamlNode& spec) {
-    if (std::exchange(has_cluster_, true)) return problem_at(name_, spec.line, "this is a second Kafka cluster. Give a file with only one");
+    if (std::exchange(has_cluster_, true))
+      return problem_at(name_, spec.line,
+                        "this is a second Kafka cluster. Give a file with only one");
     const YamlNode& kafka = spec["kafka"];
-    if (!kafka.exists()) return problem_at(name_, spec.line, "this Kafka is not Strimzi's. Give the running cluster with -b");
+    if (!kafka.exists())
+      return problem_at(name_, spec.line,
+                        "this Kafka is not Strimzi's. Give the running cluster with -b");
     file_.format = "Strimzi";
-    file_.is_before_kafka_4 = spec["zookeeper"].exists() || is_image_before_kafka_4("kafka:" + kafka["version"].text);
+    file_.is_before_kafka_4 =
+        spec["zookeeper"].exists() || is_image_before_kafka_4("kafka:" + kafka["version"].text);
     file_.has_ephemeral_storage = file_.has_ephemeral_storage || is_ephemeral(kafka["storage"]);
     replicas_without_pools_ = TRY(count_in(name_, kafka["replicas"], 0));
     has_racks_ = kafka["rack"].exists();
 
-    if (kafka["listeners"].exists()) file_.statements.push_back({Scope::broker, "listeners", "", kafka["listeners"].line});
+    if (kafka["listeners"].exists())
+      file_.statements.push_back({Scope::broker, "listeners", "", kafka["listeners"].line});
     add_settings(file_, kafka["config"], Scope::broker);
     return {};
   }
@@ -233,13 +262,15 @@ class KubernetesReader {
     file_.brokers += replicas;
     file_.has_ephemeral_storage = file_.has_ephemeral_storage || is_ephemeral(spec["storage"]);
     if (has_role("controller"))
-      file_.statements.push_back({Scope::broker, "process.roles", "broker,controller", spec["roles"].line});
+      file_.statements.push_back(
+          {Scope::broker, "process.roles", "broker,controller", spec["roles"].line});
     return {};
   }
 
   void add_topic(const YamlNode& object) {
     const YamlNode& spec = object["spec"];
-    const std::string& topic = spec["topicName"].exists() ? spec["topicName"].text : object["metadata"]["name"].text;
+    const std::string& topic =
+        spec["topicName"].exists() ? spec["topicName"].text : object["metadata"]["name"].text;
     file_.format = "Strimzi";
     add_topic_setting(file_, topic, "partitions", spec["partitions"]);
     add_topic_setting(file_, topic, "replication.factor", spec["replicas"]);
@@ -254,7 +285,8 @@ class KubernetesReader {
     for (const YamlNode& node : spec["template"]["spec"]["containers"].children) {
       Container container = container_of(node, node["env"]);
       if (container.is_server()) container.copies = TRY(count_in(name_, spec["replicas"], 1));
-      if (container.is_server() && node["envFrom"].exists()) external_settings_line_ = node["envFrom"].line;
+      if (container.is_server() && node["envFrom"].exists())
+        external_settings_line_ = node["envFrom"].line;
       TRY(containers_.add(container));
     }
     return {};
@@ -284,8 +316,8 @@ class KubernetesReader {
 
 bool is_compose_file(const YamlNode& document) {
   return std::ranges::any_of(document["services"].children, [](const YamlNode& service) {
-    return service["image"].exists() || service["build"].exists() || service["environment"].exists() ||
-           service["extends"].exists();
+    return service["image"].exists() || service["build"].exists() ||
+           service["environment"].exists() || service["extends"].exists();
   });
 }
 
@@ -294,12 +326,13 @@ Result<SettingsFile> read_compose_file(std::string_view name, const YamlNode& do
   ContainerReader reader(name, file);
   for (const YamlNode& service : document["services"].children) {
     Container container = container_of(service, service["environment"]);
-    const bool may_be_server = container.is_server() || (container.image.empty() && service["extends"].exists());
+    const bool may_be_server =
+        container.is_server() || (container.image.empty() && service["extends"].exists());
     for (const char* key : {"env_file", "extends"}) {
       if (may_be_server && service[key].exists())
         return problem_at(name, service[key].line,
-                          "this service takes settings from elsewhere. Let Compose collect them: `docker compose config | "
-                          "faultline assess --broker -`");
+                          "this service takes settings from elsewhere. Let Compose collect them: "
+                          "`docker compose config | faultline assess --broker -`");
     }
 
     const auto has_properties = [](const YamlNode& volume) {
@@ -307,7 +340,8 @@ Result<SettingsFile> read_compose_file(std::string_view name, const YamlNode& do
     };
     const auto mounted = std::ranges::find_if(service["volumes"].children, has_properties);
     if (may_be_server && mounted != service["volumes"].children.end())
-      return problem_at(name, mounted->line, "this broker reads a server.properties. Give that file, with --brokers");
+      return problem_at(name, mounted->line,
+                        "this broker reads a server.properties. Give that file, with --brokers");
 
     if (may_be_server) container.copies = TRY(count_in(name, service["deploy"]["replicas"], 1));
     TRY(reader.add(container));
@@ -315,9 +349,12 @@ Result<SettingsFile> read_compose_file(std::string_view name, const YamlNode& do
   return file;
 }
 
-bool is_kubernetes_object(const YamlNode& document) { return document["apiVersion"].exists() && document["kind"].exists(); }
+bool is_kubernetes_object(const YamlNode& document) {
+  return document["apiVersion"].exists() && document["kind"].exists();
+}
 
-Result<SettingsFile> read_kubernetes_objects(std::string_view name, std::span<const YamlNode> documents) {
+Result<SettingsFile> read_kubernetes_objects(std::string_view name,
+                                             std::span<const YamlNode> documents) {
   KubernetesReader reader(name);
   for (const YamlNode& document : documents) TRY(reader.add(document));
   return std::move(reader).finish();
@@ -331,9 +368,11 @@ void add_settings(SettingsFile& file, const YamlNode& node, Scope scope, const s
   }
 }
 
-void add_topic_setting(SettingsFile& file, const std::string& topic, const char* name, const YamlNode& node) {
+void add_topic_setting(SettingsFile& file, const std::string& topic, const char* name,
+                       const YamlNode& node) {
   if (node.exists())
-    file.statements.push_back({Scope::topic, name, node.children.empty() ? node.text : "{{}}", node.line, topic});
+    file.statements.push_back(
+        {Scope::topic, name, node.children.empty() ? node.text : "{{}}", node.line, topic});
 }
 
 bool is_image_before_kafka_4(std::string_view image) {

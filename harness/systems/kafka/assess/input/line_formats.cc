@@ -14,9 +14,11 @@
 namespace faultline::harness::assess {
 namespace {
 
-// Kafka 2.2 and earlier print no blank after the colons, and have all settings of an entity in one line.
+// Kafka 2.2 and earlier print no blank after the colons, and have all settings of an entity in one
+// line.
 const RE2& topic_line() {
-  static const RE2 pattern(R"(^Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s+Configs: ?(.*)$)");
+  static const RE2 pattern(
+      R"(^Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s+Configs: ?(.*)$)");
   return pattern;
 }
 const RE2& partition_line() {
@@ -24,16 +26,20 @@ const RE2& partition_line() {
   return pattern;
 }
 const RE2& entity_line() {
-  static const RE2 pattern(R"(^(?:All c|Dynamic c|Default c|C)onfigs for (topic|broker)s? '?([^\s']+)'?.*? are:?(.*)$)");
+  static const RE2 pattern(
+      R"(^(?:All c|Dynamic c|Default c|C)onfigs for (topic|broker)s? '?([^\s']+)'?.*? are:?(.*)$)");
   return pattern;
 }
 
-bool matches(std::string_view line, const RE2& pattern) { return RE2::PartialMatch(std::string(line), pattern); }
+bool matches(std::string_view line, const RE2& pattern) {
+  return RE2::PartialMatch(std::string(line), pattern);
+}
 
 void keep_last_of_each_name(std::vector<Statement>& statements) {
   std::set<std::string> later;
   std::ranges::reverse(statements);
-  std::erase_if(statements, [&](const Statement& statement) { return !later.insert(statement.name).second; });
+  std::erase_if(statements,
+                [&](const Statement& statement) { return !later.insert(statement.name).second; });
   std::ranges::reverse(statements);
 }
 
@@ -76,7 +82,8 @@ class ToolOutputReader {
   }
 
   void add(const std::string& name, const std::string& value) {
-    if (value != "null") file_.statements.push_back({scope_, name, value, line_, topic_, precedence_});
+    if (value != "null")
+      file_.statements.push_back({scope_, name, value, line_, topic_, precedence_});
   }
 
   // A value can have commas itself, as in cleanup.policy=compact,delete.
@@ -93,7 +100,8 @@ class ToolOutputReader {
   }
 
   void add_replicas(std::size_t count) {
-    const Statement statement{Scope::topic, "replication.factor", std::to_string(count), line_, topic_, 1};
+    const Statement statement{
+        Scope::topic, "replication.factor", std::to_string(count), line_, topic_, 1};
     const auto [known, is_new] = fewest_replicas_.try_emplace(topic_, statement);
     if (count < std::stoul(known->second.value)) known->second = statement;
   }
@@ -110,15 +118,18 @@ class ToolOutputReader {
 
 Result<SettingsFile> read_properties(std::string_view name, std::string_view text) {
   // Spring divides a file into documents, each of which may have a profile.
-  std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};  // The key is the number of the line that ends the document.
+  // The key is the number of the line that ends the document.
+  std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};
   const std::vector<std::string_view> lines = list_items(text, "\n");
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (lines[i] == "#---" || lines[i] == "!---") documents.try_emplace(i + 1);
   }
-  TRY(parse_numbered_properties(name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
-    documents.lower_bound(line)->second.push_back({{}, std::string(key), std::string(value), line});
-    return Result<>();
-  }));
+  TRY(parse_numbered_properties(
+      name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
+        documents.lower_bound(line)->second.push_back(
+            {{}, std::string(key), std::string(value), line});
+        return Result<>();
+      }));
 
   SettingsFile file{"properties"};
   for (auto& [end, statements] : documents) {
@@ -134,14 +145,16 @@ bool is_list_of_variables(std::string_view text) {
   static const RE2 property(R"(^(?:acks|retries|[a-z]+\.[a-z.]+)\s*[=:])");
   const std::vector<std::string_view> lines = list_items(text, "\n");
   const auto has = [&](const RE2& pattern) {
-    return std::ranges::any_of(lines, [&](std::string_view line) { return matches(line, pattern); });
+    return std::ranges::any_of(lines,
+                               [&](std::string_view line) { return matches(line, pattern); });
   };
   return has(variable) && !has(property);
 }
 
 std::vector<Statement> assignments_in(std::string_view text, std::size_t first_line) {
   static const RE2 spaced(R"(^([\w.-]+)\s*=\s+)");
-  static const RE2 assignment(R"re((?:^|[\s"'])([A-Za-z][\w.-]*) *=(?:"([^"]*)"|'([^']*)'|([^\s"';\\]*)))re");
+  static const RE2 assignment(
+      R"re((?:^|[\s"'])([A-Za-z][\w.-]*) *=(?:"([^"]*)"|'([^']*)'|([^\s"';\\]*)))re");
   std::vector<Statement> statements;
   std::size_t number = first_line;
   for (const std::string_view whole : list_items(text, "\n")) {
@@ -161,9 +174,10 @@ std::vector<Statement> assignments_in(std::string_view text, std::size_t first_l
 
 bool is_tool_output(std::string_view text) {
   return std::ranges::any_of(list_items(text, "\n"), [](std::string_view line) {
-    const bool is_entry =
-        line.find(" sensitive=") != std::string_view::npos && line.find(" synonyms={") != std::string_view::npos;
-    return is_entry || matches(line, topic_line()) || matches(line, partition_line()) || matches(line, entity_line());
+    const bool is_entry = line.find(" sensitive=") != std::string_view::npos &&
+                          line.find(" synonyms={") != std::string_view::npos;
+    return is_entry || matches(line, topic_line()) || matches(line, partition_line()) ||
+           matches(line, entity_line());
   });
 }
 

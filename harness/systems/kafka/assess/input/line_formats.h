@@ -1,4 +1,5 @@
-// The formats that have a setting on each line: properties, lists of variables, and what Kafka's own tools print.
+// The formats that have a setting on each line: properties, lists of variables, and what Kafka's
+// own tools print.
 #pragma once
 
 #include <cstddef>

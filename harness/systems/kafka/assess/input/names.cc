@@ -9,22 +9,25 @@ namespace {
 
 // A prefix of only these words says nothing about the setting after it.
 constexpr std::string_view neutral_words =
-    "kafka cfg config configs configuration properties settings override overrides custom data spec broker brokers server "
-    "cluster client";
-// No other software has settings of these names, so one of them after an unknown prefix is probably Kafka's.
+    "kafka cfg config configs configuration properties settings override overrides custom data "
+    "spec broker brokers server cluster client";
+// No other software has settings of these names, so one of them after an unknown prefix is probably
+// Kafka's.
 constexpr std::string_view unmistakable_names =
-    "acks enable.idempotence enable.auto.commit auto.offset.reset default.replication.factor min.insync.replicas "
-    "unclean.leader.election.enable offsets.topic.replication.factor";
+    "acks enable.idempotence enable.auto.commit auto.offset.reset default.replication.factor "
+    "min.insync.replicas unclean.leader.election.enable offsets.topic.replication.factor";
 
 bool has_word(std::string_view prefix, std::string_view words) {
   const std::string small = in_lower_case(prefix);
-  return std::ranges::any_of(list_items(words, " "),
-                             [&](std::string_view word) { return small.find(word) != std::string::npos; });
+  return std::ranges::any_of(list_items(words, " "), [&](std::string_view word) {
+    return small.find(word) != std::string::npos;
+  });
 }
 
 bool is_neutral(std::string_view prefix) {
-  return std::ranges::all_of(list_items(prefix, "._-"),
-                             [](std::string_view word) { return is_among(in_lower_case(word), neutral_words); });
+  return std::ranges::all_of(list_items(prefix, "._-"), [](std::string_view word) {
+    return is_among(in_lower_case(word), neutral_words);
+  });
 }
 
 std::optional<Scope> scope_in_prefix(std::string_view prefix) {
@@ -47,12 +50,15 @@ std::string spelling_of(const Setting& setting, std::string_view written) {
 
 // Returns whether `prefix` and `rest` identify a Kafka setting. If so, the statement gets Kafka's
 // name for the setting.
-bool remove_prefix(Statement& statement, std::string_view prefix, const std::string& rest, bool is_for_brokers) {
+bool remove_prefix(Statement& statement, std::string_view prefix, const std::string& rest,
+                   bool is_for_brokers) {
   const std::optional<Scope> client = scope_in_prefix(prefix);
   if (client && !is_for_brokers) {
     const Setting* setting = find_setting_loosely(*client, rest);
-    const bool follows_role = scope_in_prefix(prefix.substr(prefix.find_last_of("._") + 1)).has_value();
-    const bool is_near_miss = (follows_role || prefix.ends_with("properties")) && find_near_miss(*client, rest) != nullptr;
+    const bool follows_role =
+        scope_in_prefix(prefix.substr(prefix.find_last_of("._") + 1)).has_value();
+    const bool is_near_miss = (follows_role || prefix.ends_with("properties")) &&
+                              find_near_miss(*client, rest) != nullptr;
     if (setting == nullptr && !is_kafka_name(*client, rest) && !is_near_miss) return false;
     statement.scope = client;
     statement.name = setting != nullptr ? spelling_of(*setting, rest) : rest;
@@ -68,14 +74,16 @@ bool remove_prefix(Statement& statement, std::string_view prefix, const std::str
 
   const Setting* setting = setting_of_any_role(rest);
   if (setting == nullptr) {
-    const bool is_of_kafka = is_neutral(prefix) && (is_kafka_name(Scope::broker, rest) || is_kafka_name(Scope::producer, rest));
+    const bool is_of_kafka = is_neutral(prefix) && (is_kafka_name(Scope::broker, rest) ||
+                                                    is_kafka_name(Scope::producer, rest));
     if (is_of_kafka) statement.name = rest;
     return is_of_kafka;
   }
 
   const bool is_unmistakable = is_among(setting->name, unmistakable_names);
   const bool is_of_client = setting->scope == Scope::producer || setting->scope == Scope::consumer;
-  const bool is_understood = is_neutral(prefix) || (is_of_client && !is_for_brokers && has_word(prefix, "kafka"));
+  const bool is_understood =
+      is_neutral(prefix) || (is_of_client && !is_for_brokers && has_word(prefix, "kafka"));
   if (!is_understood && !is_unmistakable) return false;
   if (!is_understood) statement.doubt = "is under a prefix that is not understood";
   statement.name = spelling_of(*setting, rest);
@@ -87,7 +95,8 @@ bool remove_prefix(Statement& statement, std::string_view prefix, const std::str
 std::optional<std::string> name_in_variable(std::string_view name) {
   name.remove_prefix(name.rfind('.') + 1);
   if (!name.starts_with("KAFKA_")) return std::nullopt;
-  name.remove_prefix(std::string_view(name.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_").size());
+  name.remove_prefix(
+      std::string_view(name.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_").size());
 
   std::string dotted = in_lower_case(name);
   std::ranges::replace(dotted, '_', '.');
@@ -95,15 +104,21 @@ std::optional<std::string> name_in_variable(std::string_view name) {
 }
 
 Statement with_kafka_name(Statement statement, std::optional<Scope> role) {
-  if (std::optional<std::string> name = name_in_variable(statement.name)) statement.name = *std::move(name);
-  if (statement.scope || is_kafka_name(Scope::broker, statement.name) || !scopes_with(statement.name).empty()) return statement;
+  if (std::optional<std::string> name = name_in_variable(statement.name))
+    statement.name = *std::move(name);
+  if (statement.scope || is_kafka_name(Scope::broker, statement.name) ||
+      !scopes_with(statement.name).empty())
+    return statement;
 
   // The shortest prefix is tried first, so that the longest name of a setting is found.
   constexpr std::size_t name_bytes_max = 300;
   const std::string whole = statement.name.substr(0, name_bytes_max);
   const bool is_for_brokers = role == Scope::broker || role == Scope::topic;
-  for (std::size_t at = whole.find_first_of("._"); at != std::string::npos; at = whole.find_first_of("._", at + 1)) {
-    if (remove_prefix(statement, std::string_view(whole).substr(0, at), whole.substr(at + 1), is_for_brokers)) break;
+  for (std::size_t at = whole.find_first_of("._"); at != std::string::npos;
+       at = whole.find_first_of("._", at + 1)) {
+    if (remove_prefix(statement, std::string_view(whole).substr(0, at), whole.substr(at + 1),
+                      is_for_brokers))
+      break;
   }
   return statement;
 }

@@ -47,7 +47,8 @@ struct SettingsFile {
 /// the file.
 /// Errors: invalid_argument, as "NAME:LINE: what is wrong". Messages never contain a value from the
 /// file.
-Result<SettingsFile> read_settings_file(std::string_view name, std::string_view text, std::optional<Scope> role);
+Result<SettingsFile> read_settings_file(std::string_view name, std::string_view text,
+                                        std::optional<Scope> role);
 
 /// Builds the error "NAME:LINE: what" for the format readers. Omits the line number if it is 0.
 Error problem_at(std::string_view name, std::size_t line, std::string_view what);

@@ -16,15 +16,20 @@ namespace {
 // This text is shown instead of names that may be pieces of a password or a key.
 constexpr std::string_view unnamed = "(other lines)";
 
-// Kafka's names are lower case, and all but a few have dots. A line of a key file or a password rarely looks like that.
+// Kafka's names are lower case, and all but a few have dots. A line of a key file or a password
+// rarely looks like that.
 bool may_be_shown(Scope scope, std::string_view name) {
-  const bool has_plain_letters = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string_view::npos;
-  return has_plain_letters && (name.find('.') != std::string_view::npos || is_kafka_name(scope, name));
+  const bool has_plain_letters =
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string_view::npos;
+  return has_plain_letters &&
+         (name.find('.') != std::string_view::npos || is_kafka_name(scope, name));
 }
 
 bool is_placeholder(std::string_view value) {
-  const bool is_wrapped = value.starts_with('<') || value.starts_with('@') || value.starts_with('%');
-  return is_wrapped || value.find('$') != std::string_view::npos || value.find("{{") != std::string_view::npos;
+  const bool is_wrapped =
+      value.starts_with('<') || value.starts_with('@') || value.starts_with('%');
+  return is_wrapped || value.find('$') != std::string_view::npos ||
+         value.find("{{") != std::string_view::npos;
 }
 
 bool is_client(Scope scope) { return scope == Scope::producer || scope == Scope::consumer; }
@@ -53,22 +58,26 @@ bool speaks_for(const SettingsFile& file, std::optional<Scope> role) {
   return std::ranges::any_of(file.statements, [&](const Statement& statement) {
     const Scope scope = scopes_of(statement, role).front();
     const bool fits = !role || scope == role || (role == Scope::broker && scope == Scope::topic);
-    const bool is_known = is_kafka_name(scope, statement.name) || find_near_miss(scope, statement.name) != nullptr;
+    const bool is_known =
+        is_kafka_name(scope, statement.name) || find_near_miss(scope, statement.name) != nullptr;
     return fits && is_known && statement.line > 0;
   });
 }
 
 Error has_no_setting(const std::string& name, const SettingsFile& file, std::optional<Scope> role) {
-  const std::string what =
-      fmt::format("read as {}, it has no setting of {}", file.format, role ? fmt::format("a {}", to_string(*role)) : "Kafka");
+  const std::string what = fmt::format("read as {}, it has no setting of {}", file.format,
+                                       role ? fmt::format("a {}", to_string(*role)) : "Kafka");
   for (const Statement& statement : file.statements) {
     const Scope scope = scopes_of(statement, std::nullopt).front();
-    if (scope == role || statement.line == 0 || find_setting(scope, statement.name) == nullptr) continue;
+    if (scope == role || statement.line == 0 || find_setting(scope, statement.name) == nullptr)
+      continue;
     return problem_at(name, statement.line,
-                      fmt::format("{0}. {1} is a setting of a {2}: give the file with --{2}", what, statement.name, to_string(scope)));
+                      fmt::format("{0}. {1} is a setting of a {2}: give the file with --{2}", what,
+                                  statement.name, to_string(scope)));
   }
-  return problem_at(name, file.statements.empty() ? 1 : file.statements.front().line,
-                    what + ". Give a file that has one, or state the settings with --set KEY=VALUE");
+  return problem_at(
+      name, file.statements.empty() ? 1 : file.statements.front().line,
+      what + ". Give a file that has one, or state the settings with --set KEY=VALUE");
 }
 
 // The actual replica count of an internal topic overrides the setting with which the topic would be
@@ -77,7 +86,8 @@ std::optional<Statement> as_setting_of_brokers(Statement statement) {
   const bool is_of_offsets = statement.topic == metadata::offsets_topic;
   const bool is_of_transactions = statement.topic == metadata::transactions_topic;
   if (statement.name == "replication.factor" && (is_of_offsets || is_of_transactions)) {
-    statement.name = is_of_offsets ? "offsets.topic.replication.factor" : "transaction.state.log.replication.factor";
+    statement.name = is_of_offsets ? "offsets.topic.replication.factor"
+                                   : "transaction.state.log.replication.factor";
   } else if (statement.name == "min.insync.replicas" && is_of_transactions) {
     statement.name = "transaction.state.log.min.isr";
   } else {
@@ -90,7 +100,8 @@ std::optional<Statement> as_setting_of_brokers(Statement statement) {
 
 }  // namespace
 
-Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file, std::optional<Scope> role) {
+Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file,
+                               std::optional<Scope> role) {
   if (!speaks_for(file, role)) return has_no_setting(name, file, role);
   const std::vector<Statement> statements = TRY(statements_of_topic(name, file));
   read_.sources.push_back({name, file.format});
@@ -98,7 +109,8 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
 
   for (const Statement& statement : statements) {
     if (statement.name == "process.roles" && in_capitals(statement.value) == "CONTROLLER")
-      return problem_at(name, statement.line, "process.roles: this is the file of a controller; give that of a broker");
+      return problem_at(name, statement.line,
+                        "process.roles: this is the file of a controller; give that of a broker");
 
     for (const Scope scope : scopes_of(statement, role)) {
       const bool has_other_file = role && scope != role && own_roles_.contains(scope);
@@ -110,34 +122,45 @@ Result<> SetupReader::add_file(const std::string& name, const SettingsFile& file
   const auto shows_library = [&](const Statement& one) {
     return shows_librdkafka(scopes_of(one, role).front(), one.name, one.value);
   };
-  const bool is_for_librdkafka = file.is_for_librdkafka || std::ranges::any_of(statements, shows_library);
+  const bool is_for_librdkafka =
+      file.is_for_librdkafka || std::ranges::any_of(statements, shows_library);
   for (const Scope client : {Scope::producer, Scope::consumer}) {
     if (is_for_librdkafka && role.value_or(client) == client) read_.setup.librdkafka.insert(client);
   }
 
-  const auto is_of_brokers = [](const auto& entry) { return entry.first.scope == Scope::broker && entry.second.topic.empty(); };
+  const auto is_of_brokers = [](const auto& entry) {
+    return entry.first.scope == Scope::broker && entry.second.topic.empty();
+  };
   const auto describes_topic = [](const Statement& one) { return one.scope == Scope::topic; };
-  const bool is_all_topics = !statements.empty() && std::ranges::all_of(file.statements, describes_topic);
-  const auto names_server = [](const Statement& one) { return is_among(one.name, "broker.id node.id listeners"); };
-  const bool has_servers = std::ranges::any_of(of_source_, is_of_brokers) || std::ranges::any_of(statements, names_server);
+  const bool is_all_topics =
+      !statements.empty() && std::ranges::all_of(file.statements, describes_topic);
+  const auto names_server = [](const Statement& one) {
+    return is_among(one.name, "broker.id node.id listeners");
+  };
+  const bool has_servers = std::ranges::any_of(of_source_, is_of_brokers) ||
+                           std::ranges::any_of(statements, names_server);
   const bool is_given_for_brokers = role == Scope::broker && !is_all_topics;
   if (file.brokers > 0 || has_servers || is_given_for_brokers) take_facts(file, statements);
   return {};
 }
 
-Result<std::vector<Statement>> SetupReader::statements_of_topic(const std::string& name, const SettingsFile& file) const {
+Result<std::vector<Statement>> SetupReader::statements_of_topic(const std::string& name,
+                                                                const SettingsFile& file) const {
   std::vector<Statement> statements;
   std::set<std::string> topics;
   for (const Statement& statement : file.statements) {
     if (statement.topic != topic_ && statement.topic.starts_with("__")) {
-      if (std::optional<Statement> of_brokers = as_setting_of_brokers(statement)) statements.push_back(*std::move(of_brokers));
+      if (std::optional<Statement> of_brokers = as_setting_of_brokers(statement))
+        statements.push_back(*std::move(of_brokers));
       continue;
     }
     if (!statement.topic.empty()) topics.insert(statement.topic);
-    if (statement.topic.empty() || topic_.empty() || statement.topic == topic_) statements.push_back(statement);
+    if (statement.topic.empty() || topic_.empty() || statement.topic == topic_)
+      statements.push_back(statement);
   }
 
-  const bool is_settled = topic_.empty() ? topics.size() <= 1 : topics.empty() || topics.contains(topic_);
+  const bool is_settled =
+      topic_.empty() ? topics.size() <= 1 : topics.empty() || topics.contains(topic_);
   if (is_settled) return statements;
 
   constexpr std::size_t named_max = 10;
@@ -146,7 +169,8 @@ Result<std::vector<Statement>> SetupReader::statements_of_topic(const std::strin
     named.resize(named_max);
     named.emplace_back("others");
   }
-  return problem_at(name, 0, fmt::format("it has the topics {}. Choose one with --topic NAME", listed(named)));
+  return problem_at(
+      name, 0, fmt::format("it has the topics {}. Choose one with --topic NAME", listed(named)));
 }
 
 void SetupReader::take_facts(const SettingsFile& file, const std::vector<Statement>& statements) {
@@ -157,9 +181,12 @@ void SetupReader::take_facts(const SettingsFile& file, const std::vector<Stateme
   for (const Statement& statement : statements) {
     if (statement.value.empty()) continue;
     if (statement.name == "zookeeper.connect") is_before_kafka_4 = true;
-    if (statement.name == "controller.quorum.voters" && controllers == 0) controllers = std::ranges::count(statement.value, '@');
+    if (statement.name == "controller.quorum.voters" && controllers == 0)
+      controllers = std::ranges::count(statement.value, '@');
     if (statement.name == "broker.rack" && file.racks == 0)
-      rack_without_count_ = problem_at(source.name, statement.line, "broker.rack: give the number of racks with --racks").detail;
+      rack_without_count_ = problem_at(source.name, statement.line,
+                                       "broker.rack: give the number of racks with --racks")
+                                .detail;
   }
 
   const auto take_count = [&](std::int64_t& count, std::int64_t stated, std::string_view noun) {
@@ -179,31 +206,38 @@ void SetupReader::take_facts(const SettingsFile& file, const std::vector<Stateme
   source.facts.emplace_back("a release before Kafka 4");
 }
 
-Result<> SetupReader::add_option(const std::string& option, std::string_view assignment, std::optional<Scope> role) {
+Result<> SetupReader::add_option(const std::string& option, std::string_view assignment,
+                                 std::optional<Scope> role) {
   const std::size_t equals = assignment.find('=');
-  if (equals == 0 || equals == std::string_view::npos) return problem_at(option, 0, "expected KEY=VALUE");
-  Statement statement{role, std::string(assignment.substr(0, equals)), std::string(assignment.substr(equals + 1))};
+  if (equals == 0 || equals == std::string_view::npos)
+    return problem_at(option, 0, "expected KEY=VALUE");
+  Statement statement{role, std::string(assignment.substr(0, equals)),
+                      std::string(assignment.substr(equals + 1))};
 
   for (const Scope scope : {Scope::broker, Scope::topic, Scope::producer, Scope::consumer}) {
     const std::string prefix = fmt::format("{}.", to_string(scope));
-    const bool is_prefix = statement.name.starts_with(prefix) && scopes_with(statement.name).empty();
+    const bool is_prefix =
+        statement.name.starts_with(prefix) && scopes_with(statement.name).empty();
     if (statement.scope || !is_prefix || is_kafka_name(Scope::broker, statement.name)) continue;
     statement.scope = scope;
     statement.name.erase(0, prefix.size());
   }
 
   const bool is_for_topic = find_setting(Scope::topic, statement.name) != nullptr ||
-                            (scopes_with(statement.name).empty() && find_near_miss(Scope::topic, statement.name) != nullptr);
+                            (scopes_with(statement.name).empty() &&
+                             find_near_miss(Scope::topic, statement.name) != nullptr);
   if (!statement.scope && is_for_topic) statement.scope = Scope::topic;
 
-  if (read_.sources.empty() || read_.sources.back().name != option) read_.sources.push_back({option});
+  if (read_.sources.empty() || read_.sources.back().name != option)
+    read_.sources.push_back({option});
   of_source_.clear();
   for (const Scope scope : scopes_of(statement, std::nullopt)) take(statement, scope);
   return {};
 }
 
 void SetupReader::take(const Statement& statement, Scope scope) {
-  if (shows_librdkafka(scope, statement.name, statement.value)) read_.setup.librdkafka.insert(scope);
+  if (shows_librdkafka(scope, statement.name, statement.value))
+    read_.setup.librdkafka.insert(scope);
   const Setting* setting = find_setting(scope, statement.name);
   if (setting == nullptr) return take_unknown(statement, scope);
   take_value(statement, *setting);
@@ -233,7 +267,9 @@ void SetupReader::take_value(const Statement& statement, const Setting& setting)
   if (confirms) return;
   if (!statement.doubt.empty()) return leave_open(key, statement, key.name + " " + statement.doubt);
   if (!is_first && statement.precedence == earlier.precedence) {
-    if (!open_.contains(key)) leave_open(key, statement, fmt::format("{} has another value in line {}", key.name, earlier.line));
+    if (!open_.contains(key))
+      leave_open(key, statement,
+                 fmt::format("{} has another value in line {}", key.name, earlier.line));
     return;
   }
 
@@ -247,42 +283,51 @@ void SetupReader::take_unknown(const Statement& statement, Scope scope) {
   const std::string& name = statement.name;
   const std::string_view role = to_string(scope);
   const Setting* meant = find_near_miss(scope, name);
-  const bool is_stated_rightly = meant != nullptr && of_source_.contains(meant->key()) && of_source_.at(meant->key()).line > 0;
+  const bool is_stated_rightly =
+      meant != nullptr && of_source_.contains(meant->key()) && of_source_.at(meant->key()).line > 0;
   if (meant != nullptr && !is_stated_rightly)
-    return leave_open(meant->key(), statement,
-                      fmt::format("a {} has no setting '{}'; did you mean {}?", role, name, meant->name));
+    return leave_open(
+        meant->key(), statement,
+        fmt::format("a {} has no setting '{}'; did you mean {}?", role, name, meant->name));
 
   const std::vector<Scope> owners = scopes_with(name);
   if (meant == nullptr && !owners.empty() && !is_kafka_name(scope, name)) {
     const bool is_option = read_.sources.back().format.empty();
     const std::string advice =
-        is_option ? "Give it with --set" : "Move it, or give this file with --config, which takes all roles";
-    const std::string what =
-        fmt::format("{} is a setting of a {}, and not of a {}. {}", name, to_string(owners.front()), role, advice);
+        is_option ? "Give it with --set"
+                  : "Move it, or give this file with --config, which takes all roles";
+    const std::string what = fmt::format("{} is a setting of a {}, and not of a {}. {}", name,
+                                         to_string(owners.front()), role, advice);
     const Key key = find_setting(owners.front(), name)->key();
-    (is_option ? open_ : misplaced_)[key] = problem_at(read_.sources.back().name, statement.line, what).detail;
+    (is_option ? open_ : misplaced_)[key] =
+        problem_at(read_.sources.back().name, statement.line, what).detail;
     return;
   }
-  if (name != "broker.rack") read_.setup.ignored.insert({scope, may_be_shown(scope, name) ? name : std::string(unnamed)});
+  if (name != "broker.rack")
+    read_.setup.ignored.insert({scope, may_be_shown(scope, name) ? name : std::string(unnamed)});
 }
 
 void SetupReader::leave_open(const Key& key, const Statement& statement, const std::string& why) {
   const Source& source = read_.sources.back();
   const std::string way_out =
-      fmt::format("{} Correct the file, or add --set {}.{}=VALUE", why.ends_with('?') ? "" : ".", to_string(key.scope), key.name);
-  open_[key] = problem_at(source.name, statement.line, source.format.empty() ? why : why + way_out).detail;
+      fmt::format("{} Correct the file, or add --set {}.{}=VALUE", why.ends_with('?') ? "" : ".",
+                  to_string(key.scope), key.name);
+  open_[key] =
+      problem_at(source.name, statement.line, source.format.empty() ? why : why + way_out).detail;
 }
 
 Result<ReadSetup> SetupReader::finish(std::int64_t racks) && {
   if (racks > 0) read_.setup.racks = racks;
 
   std::vector<std::string> problems;
-  if (read_.setup.racks == 0 && !rack_without_count_.empty()) problems.push_back(rack_without_count_);
+  if (read_.setup.racks == 0 && !rack_without_count_.empty())
+    problems.push_back(rack_without_count_);
   for (const auto& [key, message] : open_) problems.push_back(message);
   for (const auto& [key, message] : misplaced_) {
     if (!read_.setup.values.contains(key)) problems.push_back(message);
   }
-  if (!problems.empty()) return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
+  if (!problems.empty())
+    return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
   return std::move(read_);
 }
 

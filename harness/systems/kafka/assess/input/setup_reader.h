@@ -22,7 +22,7 @@ namespace faultline::harness::assess {
 /// The information that was read from one file, one option or a running cluster.
 struct Source {
   std::string name;
-  std::string format{};  // The format is empty if the source is an option.
+  std::string format{};              // The format is empty if the source is an option.
   std::vector<std::string> facts{};  // Facts other than settings, such as "3 brokers".
   std::map<Key, std::string> values{};
 };
@@ -47,14 +47,16 @@ class SetupReader {
 
   /// Adds the KEY=VALUE of an option. Without a `role`, a prefix such as "producer." or the name
   /// itself decides the role, and the topic is preferred to the brokers. Errors: invalid_argument.
-  Result<> add_option(const std::string& option, std::string_view assignment, std::optional<Scope> role);
+  Result<> add_option(const std::string& option, std::string_view assignment,
+                      std::optional<Scope> role);
 
   /// `racks` is the number of racks that the user gave, or 0. Errors: invalid_argument, with a line
   /// for each setting that is still open.
   Result<ReadSetup> finish(std::int64_t racks = 0) &&;
 
  private:
-  Result<std::vector<Statement>> statements_of_topic(const std::string& name, const SettingsFile& file) const;
+  Result<std::vector<Statement>> statements_of_topic(const std::string& name,
+                                                     const SettingsFile& file) const;
   void take_facts(const SettingsFile& file, const std::vector<Statement>& statements);
   void take(const Statement& statement, Scope scope);
   void take_value(const Statement& statement, const Setting& setting);
@@ -70,7 +72,8 @@ class SetupReader {
   /// Like open_, but any source with the right role resolves these settings, even an earlier
   /// source.
   std::map<Key, std::string> misplaced_;
-  std::string rack_without_count_;  // The message for the case that broker.rack is known for only one broker.
+  /// The message for the case that broker.rack is known for only one broker.
+  std::string rack_without_count_;
 };
 
 }  // namespace faultline::harness::assess

@@ -12,7 +12,15 @@ namespace faultline::harness::assess {
 namespace {
 
 // A later source overrides an earlier one.
-enum SpringPrecedence : std::int8_t { implied = -1, common, typed, of_client, of_binder, of_binder_client, of_binding };
+enum SpringPrecedence : std::int8_t {
+  implied = -1,
+  common,
+  typed,
+  of_client,
+  of_binder,
+  of_binder_client,
+  of_binding
+};
 
 // A setting for which Spring has its own name. All other settings must be under `properties`.
 struct TypedSetting {
@@ -37,7 +45,8 @@ constexpr auto typed_settings = std::to_array<TypedSetting>({
 // properties[a.b] becomes properties.a.b.
 std::string spring_name_of(const std::string& written) {
   const std::size_t variable = written.find("SPRING_");
-  std::string name = variable == std::string::npos ? written : in_lower_case(written.substr(variable));
+  std::string name =
+      variable == std::string::npos ? written : in_lower_case(written.substr(variable));
   if (variable != std::string::npos) std::ranges::replace(name, '_', '.');
 
   static const RE2 brackets(R"(\.?\[(.*)\])");
@@ -55,12 +64,16 @@ class SpringTranslator {
  public:
   /// Returns whether the statement is one of Spring's Kafka settings.
   bool translate(const Statement& written) {
-    static const RE2 of_boot(R"(^spring\.kafka\.(?:(producer|consumer|streams|admin)\.)?(properties\.)?(.+)$)");
-    static const RE2 binder(R"(^spring\.cloud\.stream\.kafka\.binder\.(?:(producer|consumer)[-.]?[pP]roperties\.)?(.+)$)");
-    static const RE2 binding(R"(^spring\.cloud\.stream\.kafka\.(?:default|bindings\.[^.]+)\.(producer|consumer)\.(.+)$)");
+    static const RE2 of_boot(
+        R"(^spring\.kafka\.(?:(producer|consumer|streams|admin)\.)?(properties\.)?(.+)$)");
+    static const RE2 binder(
+        R"(^spring\.cloud\.stream\.kafka\.binder\.(?:(producer|consumer)[-.]?[pP]roperties\.)?(.+)$)");
+    static const RE2 binding(
+        R"(^spring\.cloud\.stream\.kafka\.(?:default|bindings\.[^.]+)\.(producer|consumer)\.(.+)$)");
     written_ = &written;
     const std::string name = spring_name_of(written.name);
-    has_binder_ = has_binder_ || (name.starts_with("spring.cloud.stream.") && name.find(".streams.") == std::string::npos);
+    has_binder_ = has_binder_ || (name.starts_with("spring.cloud.stream.") &&
+                                  name.find(".streams.") == std::string::npos);
 
     std::string client;
     std::string properties;
@@ -91,7 +104,8 @@ class SpringTranslator {
 
   /// If `client` is empty, both the producer and the consumer get the setting, unless it belongs to
   /// only one of them.
-  void add(const std::string& client, const std::string& name, SpringPrecedence precedence, std::string_view doubt = {}) {
+  void add(const std::string& client, const std::string& name, SpringPrecedence precedence,
+           std::string_view doubt = {}) {
     const std::vector<Scope> owners = scopes_with(name);
     for (const Scope scope : {Scope::producer, Scope::consumer}) {
       const bool is_foreign = !owners.empty() && std::ranges::count(owners, scope) == 0;
@@ -109,17 +123,20 @@ class SpringTranslator {
     if (is_property) return add(client, name, client.empty() ? common : of_client);
 
     for (const TypedSetting& setting : typed_settings) {
-      if (client != to_string(setting.scope) || letters_of(name) != letters_of(setting.spring_name)) continue;
+      if (client != to_string(setting.scope) || letters_of(name) != letters_of(setting.spring_name))
+        continue;
       add(client, std::string(setting.kafka_name), typed);
-      if (setting.kafka_name.ends_with(".ms")) statements_.back().value = in_milliseconds(written_->value);
+      if (setting.kafka_name.ends_with(".ms"))
+        statements_.back().value = in_milliseconds(written_->value);
       return;
     }
 
     for (const Scope scope : {Scope::producer, Scope::consumer}) {
       const Setting* meant = find_setting_loosely(scope, name);
       if (meant == nullptr || !(client.empty() || client == to_string(scope))) continue;
-      return add(client, std::string(meant->name), implied,
-                 "is where Spring does not read it. It belongs under `properties`, with Kafka's spelling");
+      return add(
+          client, std::string(meant->name), implied,
+          "is where Spring does not read it. It belongs under `properties`, with Kafka's spelling");
     }
 
     std::string dotted = name;
@@ -130,7 +147,8 @@ class SpringTranslator {
 
   void add_of_binder(const std::string& client, const std::string& name) {
     if (!client.empty()) return add(client, name, of_binder_client);
-    if (name.starts_with(configuration)) return add("", name.substr(configuration.size()), of_binder);
+    if (name.starts_with(configuration))
+      return add("", name.substr(configuration.size()), of_binder);
     if (letters_of(name) == "requiredacks") return add("producer", "acks", common);
     if (name == "brokers") return add("", "bootstrap.servers", of_binder);
 
@@ -153,7 +171,8 @@ void mark_spring_profile(std::vector<Statement>& statements) {
     return one.name == "spring.profiles" || letters_of(one.name) == "springconfigactivateonprofile";
   };
   if (std::ranges::none_of(statements, names_profile)) return;
-  for (Statement& statement : statements) statement.doubt = "applies only under a profile, and it is not known which one is active";
+  for (Statement& statement : statements)
+    statement.doubt = "applies only under a profile, and it is not known which one is active";
 }
 
 void translate_spring_names(SettingsFile& file) {
@@ -168,7 +187,9 @@ void translate_spring_names(SettingsFile& file) {
   if (is_among(file.format, "properties YAML JSON variables")) {
     file.format = "Spring";
     // The application's other settings are ignored unless their names contain "kafka".
-    std::erase_if(others, [](const Statement& one) { return in_lower_case(one.name).find("kafka") == std::string::npos; });
+    std::erase_if(others, [](const Statement& one) {
+      return in_lower_case(one.name).find("kafka") == std::string::npos;
+    });
   }
   file.statements = std::move(translated);
   std::ranges::move(others, std::back_inserter(file.statements));

@@ -1,8 +1,8 @@
 // Translates the settings of Spring Boot's Kafka clients and of Spring Cloud Stream's binder, from
 // any file format.
 //
-// Sources: Spring Boot, "Integration Properties" and "Relaxed Binding"; Spring for Apache Kafka, "Committing Offsets"; Spring
-// Cloud Stream, "Kafka Binder Properties".
+// Sources: Spring Boot, "Integration Properties" and "Relaxed Binding"; Spring for Apache Kafka,
+// "Committing Offsets"; Spring Cloud Stream, "Kafka Binder Properties".
 #pragma once
 
 #include <vector>

@@ -22,7 +22,8 @@ constexpr auto risky_values = std::to_array<RiskyValue>({
     {Scope::consumer, "enable.auto.commit", "enable.?auto.?commit", "true"},
     {Scope::topic, "replication.factor", "replication.?factor", "1|2"},
     {Scope::topic, "min.insync.replicas", "min.?in.?sync.?replicas", "1"},
-    {Scope::topic, "unclean.leader.election.enable", "unclean.?leader.?election(?:.?enabled?)?", "true"},
+    {Scope::topic, "unclean.leader.election.enable", "unclean.?leader.?election(?:.?enabled?)?",
+     "true"},
 });
 
 // Matches lines about other products, or about the internal topics of Kafka and its tools.
@@ -39,13 +40,15 @@ bool is_for(const RiskyValue& risky, std::optional<Scope> role) {
 
 // The line numbers need not match, because a YAML alias moves a value to another line, and a later
 // assignment overrides an earlier assignment.
-bool is_read(const SettingsFile& file, const RiskyValue& risky, const std::string& value, std::size_t line) {
+bool is_read(const SettingsFile& file, const RiskyValue& risky, const std::string& value,
+             std::size_t line) {
   const bool last_counts = is_among(file.format, "properties variables");
   return std::ranges::any_of(file.statements, [&](const Statement& one) {
     const Setting* setting = find_setting(risky.scope, one.name);
     if (setting == nullptr) setting = find_near_miss(risky.scope, one.name);
     if (setting == nullptr || setting->name != risky.name) return false;
-    return one.line == line || in_lower_case(one.value) == value || (last_counts && one.line > line);
+    return one.line == line || in_lower_case(one.value) == value ||
+           (last_counts && one.line > line);
   });
 }
 
@@ -55,15 +58,19 @@ void add_unread_risks(SettingsFile& file, std::string_view text, std::optional<S
   constexpr int above_all = 100;
   for (const RiskyValue& risky : risky_values) {
     // A chart's values contain a default for topics even if they create no topics.
-    if (!is_for(risky, role) || (file.format == "Helm" && risky.name == "replication.factor")) continue;
-    const RE2 pattern(std::string(risky.spellings) + R"([\]\\"'\s:=]+()" + std::string(risky.values) + R"()\b)");
+    if (!is_for(risky, role) || (file.format == "Helm" && risky.name == "replication.factor"))
+      continue;
+    const RE2 pattern(std::string(risky.spellings) + R"([\]\\"'\s:=]+()" +
+                      std::string(risky.values) + R"()\b)");
 
     std::size_t number = 0;
     for (const std::string_view whole : list_items(text, "\n")) {
       ++number;
-      const std::string line = in_lower_case(whole.substr(0, std::min(whole.find(" #"), whole.find(" synonyms={"))));
+      const std::string line =
+          in_lower_case(whole.substr(0, std::min(whole.find(" #"), whole.find(" synonyms={"))));
       std::string value;
-      if (!RE2::PartialMatch(line, pattern, &value) || is_about_something_else(line) || is_read(file, risky, value, number))
+      if (!RE2::PartialMatch(line, pattern, &value) || is_about_something_else(line) ||
+          is_read(file, risky, value, number))
         continue;
 
       file.statements.push_back({risky.scope, std::string(risky.name), value, number, "", above_all,

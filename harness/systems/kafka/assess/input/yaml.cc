@@ -80,20 +80,27 @@ class DocumentCounter final : public YAML::EventHandler {
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
   void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
-  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                const std::string&) override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                       YAML::EmitterStyle::value) override {}
   void OnSequenceEnd() override {}
-  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                  YAML::EmitterStyle::value) override {}
   void OnMapEnd() override {}
 };
 
-void add_statements(const YamlNode& node, const std::string& path, std::vector<Statement>& statements) {
+void add_statements(const YamlNode& node, const std::string& path,
+                    std::vector<Statement>& statements) {
   const bool is_item = node.key.empty();
   const bool is_named_item = is_item && node["name"].exists();
   if (is_named_item && (node["value"].exists() || node["valueFrom"].exists())) {
     const char* doubt = node["value"].exists() ? "" : "takes its value from another object";
-    statements.push_back(
-        {.scope = {}, .name = node["name"].text, .value = node["value"].text, .line = node.line, .doubt = doubt});
+    statements.push_back({.scope = {},
+                          .name = node["name"].text,
+                          .value = node["value"].text,
+                          .line = node.line,
+                          .doubt = doubt});
     return;
   }
 
@@ -112,7 +119,8 @@ void add_statements(const YamlNode& node, const std::string& path, std::vector<S
   const bool is_extra_config = node.key == "extraConfig" || node.key == "config";
   const bool may_hold_assignments = has_lines || is_command || is_extra_config;
   if (node.text.find('=') != std::string::npos && may_hold_assignments) {
-    std::ranges::move(assignments_in(node.text, node.line + (has_lines ? 1 : 0)), std::back_inserter(statements));
+    std::ranges::move(assignments_in(node.text, node.line + (has_lines ? 1 : 0)),
+                      std::back_inserter(statements));
   } else if (!node.text.empty()) {
     statements.push_back({{}, path, node.text.substr(0, node.text.find('\n')), node.line});
   }
@@ -130,19 +138,23 @@ Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view
   TreeBuilder builder;
   std::vector<YamlNode> documents;
   try {
-    if (DocumentCounter::has_too_many(std::string(text))) return problem_at(name, 0, "this is not valid YAML or JSON");
+    if (DocumentCounter::has_too_many(std::string(text)))
+      return problem_at(name, 0, "this is not valid YAML or JSON");
     for (const YAML::Node& document : YAML::LoadAll(std::string(text))) {
       if (!document.IsNull()) documents.push_back(builder.build(document, 0));
     }
   } catch (const YAML::Exception& error) {
     // The library's message is not shown, because it may quote the file's content.
     const bool is_template = text.find("{{") != std::string_view::npos;
-    return problem_at(name, static_cast<std::size_t>(error.mark.line) + 1,
-                      is_template ? "this is a template, and not yet YAML. Give the output of `helm template`"
-                                  : "this is not valid YAML or JSON. Check the indentation, quotes and brackets there");
+    return problem_at(
+        name, static_cast<std::size_t>(error.mark.line) + 1,
+        is_template
+            ? "this is a template, and not yet YAML. Give the output of `helm template`"
+            : "this is not valid YAML or JSON. Check the indentation, quotes and brackets there");
   }
 
-  if (builder.is_too_large()) return problem_at(name, 0, "its aliases make it too large, or it is nested too deeply");
+  if (builder.is_too_large())
+    return problem_at(name, 0, "its aliases make it too large, or it is nested too deeply");
   return documents;
 }
 

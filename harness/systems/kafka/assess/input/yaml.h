@@ -1,5 +1,5 @@
-// YAML and JSON as a plain tree, in which aliases and merge keys are resolved. Only yaml.cc includes the library
-// (docs/internals/decisions/0038-yaml.md).
+// YAML and JSON as a plain tree, in which aliases and merge keys are resolved. Only yaml.cc
+// includes the library (docs/internals/decisions/0038-yaml.md).
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ struct YamlNode {
   bool exists() const { return line > 0; }
 };
 
-/// Returns: the documents that are not empty. Errors: invalid_argument, also if aliases make the tree too large or too deep.
+/// Returns: the documents that are not empty. Errors: invalid_argument, also if aliases make the
+/// tree too large or too deep.
 Result<std::vector<YamlNode>> parse_yaml(std::string_view name, std::string_view text);
 
 /// Returns each value below `node` as a statement without a scope. The statement's name is the
