@@ -54,7 +54,7 @@ UNBREAKABLE = (
     (".toml", r"^ *(\S+ = \[?)?\{"),  # an inline table
     (".toml", r"""^ *(\S+ = )?("(\\.|[^"\\\n])*"|'[^'\n]*'),?$"""),  # one string
     (".toml", r"""('{3}|"{3})(?s:.*?)\1"""),  # a string of several lines
-    ((".h", ".cc"), r'\bR"(\w*)\((?!.*\)\1")(?s:.*?)\)\1"'),  # a raw string of several lines
+    ((".h", ".cc"), r'\bR"(\w*)\((?s:.*?)\)\1"'),  # a raw string
 )
 
 # Folders that are lists, with one file for each message or bug.
@@ -77,7 +77,21 @@ RETIRED_WORDS = {
     "(gives?|gave|given|giving) way": "yield",
     "stood still": "was paused",
     "controllers apart": "dedicated controllers",
+    "judg(e|es|ed|ing|ements?)": "check, verdict",
+    "harm(s|ed)?": "impact, affected",
+    "story|stories": "trace, timeline, explanation",
+    "survey(s|ed)?": "final checks, inspection",
+    "owe[sd]?": "expected, required",
+    "strikes?|struck": "inject, hit",
+    "calm": "fault-free, stable",
+    "mend(s|ed|ing)?": "fix, repair",
+    "surprises?": "unexpected error",
+    "trouble[sd]?": "failure reason",
+    "shortfalls?": "liveness failure",
+    "deeds?": "action",
 }
+# The scripts of users read these keys of JSON output, so the keys keep their retired words.
+JSON_KEYS = r"""["'`](harm|harmed|harm_as_found|calm|mends|trouble|records_owed)["'`]"""
 # Files that name old words on purpose, and which words.
 LEGITIMATE_USES = {
     "cmake/style.py": ".*",
@@ -89,9 +103,11 @@ LEGITIMATE_USES = {
     "harness/scenario/scenario.cc": "exhibit",
     "harness/systems/kafka/spec/keys.cc": "controllers apart",
     "tests/cli/exit_codes.py": "exhibit|museum",
-    "tests/unit/harness/kafka/scenario_file_test.cc": "exhibit|controllers apart",
+    "tests/unit/harness/kafka/scenario_file_test.cc": "exhibit|controllers apart|surprise|mended",
+    "harness/scenario/aliases.cc": "surprise|mended",
     # The name of a random stream. Another name would change the run of every seed.
     "harness/systems/kafka/spec/sampling.cc": "controllers apart",
+    "harness/systems/kafka/workloads/final_checks.cc": "survey",
 }
 
 # Functions that only the compiler, a library or the patch of the mutants calls.
@@ -156,7 +172,9 @@ def retired_words(tree):
     pattern = re.compile(r"\b(?:" + "|".join(RETIRED_WORDS) + r")\b")
     for path, text in tree.items():
         # The words inside identifiers and file names count too.
-        words = re.sub(r"_|(?<=[a-z])(?=[A-Z])", " ", path + "\n" + text).lower()
+        words = re.sub(
+            r"_|(?<=[a-z])(?=[A-Z])", " ", path + "\n" + re.sub(JSON_KEYS, "", text)
+        ).lower()
         for found in pattern.finditer(words):
             if re.fullmatch(LEGITIMATE_USES.get(path, ""), found[0]):
                 continue

@@ -7,17 +7,21 @@
 // The entries are in the same order as `apis`.
 // clang-format off
 #define FAULTLINE_EACH_API(API) \
-  API(Produce) API(Fetch) API(ListOffsets) API(Metadata) API(OffsetCommit) API(OffsetFetch) API(FindCoordinator) API(JoinGroup) \
-  API(Heartbeat) API(LeaveGroup) API(SyncGroup) API(DescribeGroups) API(ListGroups) API(SaslHandshake) API(ApiVersions) \
-  API(CreateTopics) API(DeleteTopics) API(DeleteRecords) API(InitProducerId) API(OffsetForLeaderEpoch) API(AddPartitionsToTxn) \
-  API(AddOffsetsToTxn) API(EndTxn) API(WriteTxnMarkers) API(TxnOffsetCommit) API(DescribeAcls) API(CreateAcls) API(DeleteAcls) \
-  API(DescribeConfigs) API(AlterConfigs) API(AlterReplicaLogDirs) API(DescribeLogDirs) API(SaslAuthenticate) \
-  API(CreatePartitions) API(DeleteGroups) API(ElectLeaders) API(IncrementalAlterConfigs) API(AlterPartitionReassignments) \
-  API(ListPartitionReassignments) API(OffsetDelete) API(DescribeClientQuotas) API(AlterClientQuotas) \
-  API(DescribeUserScramCredentials) API(AlterUserScramCredentials) API(DescribeQuorum) API(AlterPartition) API(UpdateFeatures) \
-  API(Envelope) API(DescribeCluster) API(DescribeProducers) API(BrokerRegistration) API(BrokerHeartbeat) API(UnregisterBroker) \
-  API(DescribeTransactions) API(ListTransactions) API(AllocateProducerIds) API(ConsumerGroupHeartbeat) \
-  API(ConsumerGroupDescribe) API(ListConfigResources) API(DescribeTopicPartitions) API(AddRaftVoter) API(RemoveRaftVoter)
+  API(Produce) API(Fetch) API(ListOffsets) API(Metadata) API(OffsetCommit) API(OffsetFetch) \
+  API(FindCoordinator) API(JoinGroup) API(Heartbeat) API(LeaveGroup) API(SyncGroup) \
+  API(DescribeGroups) API(ListGroups) API(SaslHandshake) API(ApiVersions) API(CreateTopics) \
+  API(DeleteTopics) API(DeleteRecords) API(InitProducerId) API(OffsetForLeaderEpoch) \
+  API(AddPartitionsToTxn) API(AddOffsetsToTxn) API(EndTxn) API(WriteTxnMarkers) \
+  API(TxnOffsetCommit) API(DescribeAcls) API(CreateAcls) API(DeleteAcls) API(DescribeConfigs) \
+  API(AlterConfigs) API(AlterReplicaLogDirs) API(DescribeLogDirs) API(SaslAuthenticate) \
+  API(CreatePartitions) API(DeleteGroups) API(ElectLeaders) API(IncrementalAlterConfigs) \
+  API(AlterPartitionReassignments) API(ListPartitionReassignments) API(OffsetDelete) \
+  API(DescribeClientQuotas) API(AlterClientQuotas) API(DescribeUserScramCredentials) \
+  API(AlterUserScramCredentials) API(DescribeQuorum) API(AlterPartition) API(UpdateFeatures) \
+  API(Envelope) API(DescribeCluster) API(DescribeProducers) API(BrokerRegistration) \
+  API(BrokerHeartbeat) API(UnregisterBroker) API(DescribeTransactions) API(ListTransactions) \
+  API(AllocateProducerIds) API(ConsumerGroupHeartbeat) API(ConsumerGroupDescribe) \
+  API(ListConfigResources) API(DescribeTopicPartitions) API(AddRaftVoter) API(RemoveRaftVoter)
 // clang-format on
 
 #define FAULTLINE_TABLES(NAME)                \

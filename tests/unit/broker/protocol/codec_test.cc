@@ -69,7 +69,8 @@ TEST_CASE(
 TEST_CASE("codec: an error names the path of the field") {
   // One topic "t", one partition, whose records claim nine bytes and have none.
   const Slice body = text(
-      "\xff\xff\x00\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01t\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x09"sv);
+      "\xff\xff\x00\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01t"
+      "\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x09"sv);
   const Error error = decode<ProduceRequest>(body, 3).error();
   CHECK(error == Errc::truncated);
   CHECK(error.detail == "topic_data.partition_data.records");
