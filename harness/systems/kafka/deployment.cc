@@ -84,9 +84,15 @@ class ClusterDeployment final : public KafkaDeployment {
     }
 
     if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
-    state_.stability = [this] {
-      return stability_of(
+    state_.stability = [this, last = Stability()]() mutable {
+      Stability current = stability_of(
           state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
+
+      const bool has_recovered = last.is_settled && last.disturbances == current.disturbances;
+      current.settled_since = has_recovered ? last.settled_since : state_.now();
+      last = current;
+      last.is_settled = has_recovered || current.is_settled;
+      return current;
     };
 
     add_servers();
@@ -253,8 +259,8 @@ class ClusterDeployment final : public KafkaDeployment {
     if (state_.stopping && is_like_kafka(run_.scenario)) forgive_lost_records();
     if (!state_.checks_invariants()) return;
     cluster_monitor_.check(running_servers(hosts_));
-    const bool stability = state_.stopping || (!core_ && run_.faults_in_force().empty());
-    transactions_.check(state_, running_servers(hosts_), stability);
+    const bool is_stable = state_.stopping || (!core_ && run_.faults_in_force().empty());
+    transactions_.check(state_, running_servers(hosts_), is_stable);
   }
 
   std::vector<reports::Row> status() const override {

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <span>
 
+#include "base/time.h"
+
 namespace faultline::harness {
 
 struct RunningServer;
@@ -18,6 +20,8 @@ struct Stability {
   /// The cluster is healthy, all servers have the same metadata, and no partition waits for a
   /// replica or for its preferred leader.
   bool is_settled = false;
+  /// The time at which the cluster was first seen to be settled after its last disturbance.
+  Time settled_since{};
 };
 
 /// `servers` are the servers that are running and serving.

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "broker/client/admin/admin_users.h"
 #include "broker/client/security.h"
+#include "broker/replica/replicas.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/scripts/files.h"
@@ -198,7 +199,10 @@ class Player {
 
       got = "in version " + std::to_string(*version) + " " +
             (response ? to_string(*response) : to_string(response.error()));
-      const bool is_late = !step.is_awaited && env_.clock.now() - sent > prompt_time();
+      // After a change of leaders, a follower may still pause because of a failed fetch.
+      const Time all_fetch_at = after(before.settled_since, ReplicasConfig().fetch_backoff);
+      const bool is_late =
+          !step.is_awaited && env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
       if (response && script_.accepts(step, *response)) {
         state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
         if (!is_late || was_disturbed(before)) return {};
